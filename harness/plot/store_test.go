@@ -9,8 +9,8 @@ import (
 	"xidlab/internal/test/scorecardtest"
 )
 
-// storeRows returns two workloads. In each, epoch has the speed-up 2 in two of three rounds, and else 1/4. So the median
-// of the rounds' means lies below both medians.
+// storeRows returns two workloads. In each, epoch has the speed-up 2 in two of three rounds, and else 1/4. So the
+// median of the rounds' means lies below both medians.
 func storeRows(factor float64) (rows []result.Row) {
 	for k, workload := range []string{"ycsb-a", "tpc-b"} {
 		epoch := scorecardtest.Row("epoch", workload, 2, 9, 2*factor)
@@ -34,7 +34,8 @@ func TestStorePlotShowsTheFinal(t *testing.T) {
 				t.Errorf("want two cases and their mean at %v, got %+v", want, points)
 			}
 		}
-		if caption := strings.Join(c.caption, " "); strings.Contains(caption, "epoch are from the final") != (want == 3) {
+		if caption := strings.Join(c.caption, " "); strings.Contains(caption,
+			"epoch are from the final") != (want == 3) {
 			t.Errorf("the caption at %v is %q", want, caption)
 		}
 	}

@@ -116,7 +116,9 @@ func narrow(f *evidence.File) bool { return f != nil && f.Explore != nil && f.Ex
 // passedSome reports whether the model checker has searched a subject, and decided each search without a violation.
 func passedSome(f *evidence.File, subject string) bool {
 	some := func(is func(evidence.Search) bool) bool {
-		return slices.ContainsFunc(f.Explore.Searches, func(x evidence.Search) bool { return x.Subject == subject && is(x) })
+		return slices.ContainsFunc(f.Explore.Searches, func(x evidence.Search) bool {
+			return x.Subject == subject && is(x)
+		})
 	}
 	return some(func(x evidence.Search) bool { return x.Executions > 0 }) &&
 		!some(func(x evidence.Search) bool { return x.State == evidence.Wrong || x.NoVerdict != "" })

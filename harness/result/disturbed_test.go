@@ -61,7 +61,8 @@ func TestWaitsByDesign(t *testing.T) {
 			t.Errorf("%s: %d contaminated, %d apart", name, f.Contaminated, f.Apart)
 		}
 		stolen := s
-		if stolen.Contamination = (Contamination{CoRun: 1, Steal: 30 * time.Millisecond}); !r.Disturbed(&c.row, stolen) {
+		if stolen.Contamination = (Contamination{CoRun: 1, Steal: 30 * time.Millisecond}); !r.Disturbed(&c.row,
+			stolen) {
 			t.Errorf("%s: the hypervisor disturbs nothing", name)
 		}
 		if r.Busy = true; !r.Disturbed(&c.row, s) {

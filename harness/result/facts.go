@@ -2,7 +2,6 @@ package result
 
 import (
 	"math/bits"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -49,7 +48,7 @@ type RunFacts struct {
 	Costs  bool     `json:"costs,omitempty"`  // it is a run of -costs
 	// OneRule is set if the rule for ties in the store holds for all workloads.
 	OneRule        bool `json:"one_rule,omitempty"`
-	Reduces        bool `json:"reduces,omitempty"`         // a trace also runs in its reduced form, if a variant needs that
+	Reduces        bool `json:"reduces,omitempty"`         // traces get a reduced form, if a variant needs that
 	PinningChecked bool `json:"pinning_checked,omitempty"` // the harness has looked for variants that pinning slows
 }
 
@@ -128,8 +127,9 @@ func (r *Run) About() RunFacts {
 			f.Costs = on || !inline
 		}
 	}
-	f.PinningChecked = slices.ContainsFunc(r.Caveats, func(s string) bool { return strings.HasPrefix(s, "Pinning slows ") })
-	f.Reduces = f.Reduces ||
-		slices.ContainsFunc(r.Caveats, func(s string) bool { return strings.HasSuffix(s, " or SSI for any variant.") })
+	for _, caveat := range r.Caveats {
+		f.PinningChecked = f.PinningChecked || strings.HasPrefix(caveat, "Pinning slows ")
+		f.Reduces = f.Reduces || strings.HasSuffix(caveat, " or SSI for any variant.")
+	}
 	return f
 }

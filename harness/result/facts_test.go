@@ -18,7 +18,8 @@ func TestDerivedRowFacts(t *testing.T) {
 		{Row{Workload: "ssi", Metrics: []Metric{{Name: "write-conflicts-percent"}}}, RowFacts{Kind: KindLevels}},
 		{Row{Workload: "tpc-b", Metrics: replayed}, RowFacts{Kind: KindTrace}},
 		{Row{Workload: "shop-reduced", Metrics: replayed}, RowFacts{Kind: KindTrace, Reduces: "shop"}},
-		{Row{Workload: "ycsb-b"}, RowFacts{Kind: KindStore, Defaults: "/ops=4/reads=95/skew=0.99/rows=100000/aborts=0/readers=0/flush=0"}},
+		{Row{Workload: "ycsb-b"}, RowFacts{Kind: KindStore,
+			Defaults: "/ops=4/reads=95/skew=0.99/rows=100000/aborts=0/readers=0/flush=0"}},
 		{Row{Workload: "shop-reduced", Metrics: replayed, Facts: RowFacts{Kind: KindTrace}}, RowFacts{Kind: KindTrace}},
 	} {
 		if got := c.row.About(); got != c.want {
@@ -34,7 +35,8 @@ func TestDerivedDesignFacts(t *testing.T) {
 		{Variant: "engine", Source: "3", SessionsOnly: true}, {Variant: "osic", SessionsOnly: true},
 		{Variant: "epoch-new", Facts: DesignFacts{Family: "other"}}}
 	const sizes = "/block=64/padding=true/shards=8"
-	const all = "core.Manager,core.GroupCommitter,core.KeyReserver,core.Retainer,core.Pinner,core.Recoverer,core.Serializer"
+	const all = "core.Manager,core.GroupCommitter,core.KeyReserver,core.Retainer," +
+		"core.Pinner,core.Recoverer,core.Serializer"
 	for variant, want := range map[string]DesignFacts{
 		"epoch-tsc/padding=false": {Family: "epoch", Defaults: sizes},
 		"sharded/shards=4":        {Family: "sharded", Defaults: sizes},
@@ -56,8 +58,10 @@ func TestDerivedRunFacts(t *testing.T) {
 		want          RunFacts
 	}{
 		{"-pace max -costs=false", "", RunFacts{}},
-		{"-pace 1x", "Pinning slows x (2× on txn); compare with -pinned=false.", RunFacts{Paced: true, PinningChecked: true}},
-		{"--pace=2x -costs", "shop-reduced has no savepoints or SSI for any variant.", RunFacts{Paced: true, Costs: true, Reduces: true}},
+		{"-pace 1x", "Pinning slows x (2× on txn); compare with -pinned=false.", RunFacts{Paced: true,
+			PinningChecked: true}},
+		{"--pace=2x -costs", "shop-reduced has no savepoints or SSI for any variant.", RunFacts{Paced: true,
+			Costs: true, Reduces: true}},
 	} {
 		r := &Run{Xbench: "v1", Command: strings.Fields(c.flags), Caveats: []string{c.caveat}, Rows: []Row{{}}}
 		if c.want.Builds = []string{"v1"}; !reflect.DeepEqual(r.About(), c.want) {

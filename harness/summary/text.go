@@ -47,7 +47,8 @@ func (s *Summary) text(shown int, recommendation []string) string {
 	for _, sentence := range recommendation {
 		text += format.Paragraph("", 2, format.Line(sentence))
 	}
-	return text + format.Paragraph("Limits: ", 2, format.Line(strings.Join(format.Unsaid(s.Caveats(), recommendation), " ")))
+	caveats := format.Unsaid(s.Caveats(), recommendation)
+	return text + format.Paragraph("Limits: ", 2, format.Line(strings.Join(caveats, " ")))
 }
 
 // table lists at most shown workloads of each panel.

@@ -127,7 +127,8 @@ func TestOnlyCommitsCount(t *testing.T) {
 		held               bool
 		commits, conflicts int64
 	}{
-		"ycsb-a/reads=0": {true, 0, 8}, "tpc-b": {true, 0, 8}, "ycsb-a/reads=100": {true, 8, 0}, "tpc-b/aborts=25": {false, 6, 0},
+		"ycsb-a/reads=0": {true, 0, 8}, "tpc-b": {true, 0, 8}, "ycsb-a/reads=100": {true, 8, 0},
+		"tpc-b/aborts=25": {false, 6, 0},
 	} {
 		l, _ := Find(name + "/rows=1000")
 		started, err := l.Start(rwmutex.New(), 1, 1)

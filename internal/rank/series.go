@@ -100,7 +100,8 @@ func Overall(cases []Case, variant string, rounds int) Entry {
 func BestRival(run *result.Run, variant string, rates func(variant string) Series) (rival string) {
 	lowest, family := math.Inf(1), run.AboutVariant(variant).Family
 	for _, other := range run.Variants() {
-		if r := rates(variant).Over(rates(other)); r.N > 0 && r.Median < lowest && run.AboutVariant(other).Family != family {
+		if r := rates(variant).Over(rates(other)); r.N > 0 && r.Median < lowest &&
+			run.AboutVariant(other).Family != family {
 			rival, lowest = other, r.Median
 		}
 	}

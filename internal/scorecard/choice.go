@@ -193,7 +193,7 @@ func (c *Card) fastestFirst(lines []*Line, basis []Setting) []*Line {
 
 // preferred breaks a tie in speed. A variant with plain calls can do more than one with only sessions, and
 // a design's default variant stands for its others. In an imprecise run a much slower variant can tie, and
-// that one displaces no other. What a user's engine can do beyond its adapter is unknown, so features never displace it.
+// that one displaces no other. A user's engine may do more than its adapter, so features never displace it.
 func (c *Card) preferred(tied []*Line, basis []Setting) []*Line {
 	near := only(tied, func(l *Line) bool { return tied[0].paired(l, basis...).Median <= closeLead })
 	capable := slices.ContainsFunc(near, c.hasPlainCalls)

@@ -31,7 +31,8 @@ var designs = result.Designs{
 	{Variant: "epoch-mine", Facts: result.DesignFacts{Family: "epoch-mine"}},
 	{Variant: "basic", Facts: result.DesignFacts{Family: "basic", Lacks: "core.Pinner,core.Recoverer"}},
 	{Variant: "hekaton", SessionsOnly: true},
-	{Variant: "engine", SessionsOnly: true, Facts: result.DesignFacts{Family: "engine", Lacks: "core.Recoverer", Adapted: true}},
+	{Variant: "engine", SessionsOnly: true, Facts: result.DesignFacts{Family: "engine", Lacks: "core.Recoverer",
+		Adapted: true}},
 }
 
 var kinds = map[string]result.Kind{
@@ -90,26 +91,38 @@ func says(t *testing.T, text, parts string) {
 // Each clause holds in the store and in a microbenchmark, with and without a scorecard.
 func TestClauses(t *testing.T) {
 	for clause, c := range map[string]struct{ speeds, want string }{
-		"a clear lead wins":                 {"epoch=2 hekaton=2.12", "Choose hekaton: it is the fastest|1.06× the throughput of epoch"},
-		"a lead of 4 % is a tie":            {"epoch=2 sharded=2.08", "Choose sharded or epoch: they tie|no lead is clearly above 5 %"},
-		"the whole interval must lead":      {"epoch=2 hekaton=2.06,2.12,2.22", "Choose epoch: it has 0.94×|and more features"},
-		"all may tie":                       {"epoch=1.01", "No winner: all variants tie"},
-		"features need a close speed":       {"epoch=2 hekaton=2,2.24,2.24", "Choose hekaton or epoch|If you need one of these, choose epoch."},
-		"a wide interval is imprecise":      {"epoch=2 sharded=2,2,2.4", "too imprecise"},
-		"a narrow interval is precise":      {"epoch=2 sharded=2,2,2.28", "!too imprecise|interval is"},
-		"a family's default stands for it":  {"epoch=2 epoch-tsc=2.08", "Choose epoch: it has 2.00× the throughput of rwmutex|!more features"},
-		"a faster relative wins":            {"epoch=2 epoch-tsc=2.2", "Choose epoch-tsc: |2.20× the throughput of rwmutex"},
-		"a distant default displaces none":  {"epoch=2 epoch-tsc=2,2.24,2.24", "Choose epoch-tsc or epoch"},
-		"a name makes no family":            {"epoch=2 epoch-mine=2.08", "Choose epoch-mine or epoch|1.04× the throughput of epoch"},
-		"the rival is the best other":       {"sharded=1.5 epoch=3 readview=1.2", "2.00× the throughput of sharded"},
-		"features come from the facts":      {"basic=2 hekaton=3", "basic cannot do pins or recovery.|If you need one of these, choose rwmutex."},
-		"a winner's missing features":       {"basic=3 epoch=2", "Choose basic: |If you need one of these, choose epoch."},
-		"a full choice needs no other":      {"epoch=3 hekaton=2", "hekaton cannot do Status, savepoints|!If you need"},
-		"an engine may have any feature":    {"epoch=2 engine=2", "Choose epoch or engine|engine ran only through sessions|!cannot do|!more features"},
-		"an engine is sent to no other":     {"epoch=2 engine=3 hekaton=2", "Choose engine: |!If you need|!engine cannot"},
-		"an engine alone is no lack":        {"epoch=2 engine=3", "Choose engine: |!If you need"},
-		"many candidates need more support": {"a=1 b=1 c=1 d=1 e=1 f=1 epoch=2 sharded=2,2.2,2.2,2.2", "Choose sharded or epoch"},
-		"few candidates need less":          {"epoch=2 sharded=2,2.2,2.2,2.2", "Choose sharded: "},
+		"a clear lead wins": {"epoch=2 hekaton=2.12",
+			"Choose hekaton: it is the fastest|1.06× the throughput of epoch"},
+		"a lead of 4 % is a tie": {"epoch=2 sharded=2.08",
+			"Choose sharded or epoch: they tie|no lead is clearly above 5 %"},
+		"the whole interval must lead": {"epoch=2 hekaton=2.06,2.12,2.22",
+			"Choose epoch: it has 0.94×|and more features"},
+		"all may tie": {"epoch=1.01", "No winner: all variants tie"},
+		"features need a close speed": {"epoch=2 hekaton=2,2.24,2.24",
+			"Choose hekaton or epoch|If you need one of these, choose epoch."},
+		"a wide interval is imprecise": {"epoch=2 sharded=2,2,2.4", "too imprecise"},
+		"a narrow interval is precise": {"epoch=2 sharded=2,2,2.28", "!too imprecise|interval is"},
+		"a family's default stands for it": {"epoch=2 epoch-tsc=2.08",
+			"Choose epoch: it has 2.00× the throughput of rwmutex|!more features"},
+		"a faster relative wins": {"epoch=2 epoch-tsc=2.2",
+			"Choose epoch-tsc: |2.20× the throughput of rwmutex"},
+		"a distant default displaces none": {"epoch=2 epoch-tsc=2,2.24,2.24", "Choose epoch-tsc or epoch"},
+		"a name makes no family": {"epoch=2 epoch-mine=2.08",
+			"Choose epoch-mine or epoch|1.04× the throughput of epoch"},
+		"the rival is the best other": {"sharded=1.5 epoch=3 readview=1.2", "2.00× the throughput of sharded"},
+		"features come from the facts": {"basic=2 hekaton=3",
+			"basic cannot do pins or recovery.|If you need one of these, choose rwmutex."},
+		"a winner's missing features": {"basic=3 epoch=2",
+			"Choose basic: |If you need one of these, choose epoch."},
+		"a full choice needs no other": {"epoch=3 hekaton=2", "hekaton cannot do Status, savepoints|!If you need"},
+		"an engine may have any feature": {"epoch=2 engine=2",
+			"Choose epoch or engine|engine ran only through sessions|!cannot do|!more features"},
+		"an engine is sent to no other": {"epoch=2 engine=3 hekaton=2",
+			"Choose engine: |!If you need|!engine cannot"},
+		"an engine alone is no lack": {"epoch=2 engine=3", "Choose engine: |!If you need"},
+		"many candidates need more support": {"a=1 b=1 c=1 d=1 e=1 f=1 epoch=2 sharded=2,2.2,2.2,2.2",
+			"Choose sharded or epoch"},
+		"few candidates need less": {"epoch=2 sharded=2,2.2,2.2,2.2", "Choose sharded: "},
 	} {
 		t.Run(clause, func(t *testing.T) {
 			for _, workload := range []string{"mix", "short"} {
@@ -127,17 +140,21 @@ func TestTheUsersWorkloadsDecide(t *testing.T) {
 		"the highest thread count": {"a 1 rwmutex=9 epoch=1; a 2 rwmutex=1 epoch=2",
 			"Choose epoch: it is the fastest on a at 2 threads, with 2.00×|!worst case|!leaves out"},
 		"each number of workers": {"mix/workers=8 8 rwmutex=1 epoch=1; mix/reads=9 2 rwmutex=1 epoch=4",
-			"on mix/workers=8 and mix/reads=9 at 8 and 2 threads, with 2.00×|the worst case of epoch is mix/workers=8 on 8 workers"},
+			"on mix/workers=8 and mix/reads=9 at 8 and 2 threads, with 2.00×|" +
+				"the worst case of epoch is mix/workers=8 on 8 workers"},
 		"equal weights": {"a 2 rwmutex=1 epoch=4; b 2 rwmutex=1 epoch=4; log 2 rwmutex=8 epoch=1",
-			"Choose epoch: it is the fastest in the mean of 3 workloads at 2 threads, with 1.26×|The worst case of epoch is log, with 0.12×"},
-		"a family counts once": {"a/n=1 2 rwmutex=1 epoch=2; a/n=2 2 rwmutex=1 epoch=2; b 2 rwmutex=3 epoch=1", "Choose rwmutex"},
+			"Choose epoch: it is the fastest in the mean of 3 workloads at 2 threads, with 1.26×|" +
+				"The worst case of epoch is log, with 0.12×"},
+		"a family counts once": {"a/n=1 2 rwmutex=1 epoch=2; a/n=2 2 rwmutex=1 epoch=2; b 2 rwmutex=3 epoch=1",
+			"Choose rwmutex"},
 		"the store comes first": {"a 2 rwmutex=9 epoch=1; mix 2 rwmutex=1 epoch=2 hekaton=3",
 			"Choose hekaton|The ranking leaves out a."},
 		"a variant does not remove one": {"a 2 rwmutex=1 epoch=4; short 2 rwmutex=1 epoch=1 hekaton=9",
 			"Choose epoch|2.00× the throughput of rwmutex|!leaves out"},
-		"unless only one is left": {"a 2 rwmutex=1; short 2 rwmutex=1 hekaton=9", "Choose hekaton|The ranking leaves out a."},
-		"a case that one skips":   {"a 2 rwmutex=1 epoch=2; b 2 rwmutex=9", "Choose epoch|The ranking leaves out b."},
-		"unequal work, if named":  {"idle 2 rwmutex=1 hekaton=2", "Choose hekaton"},
+		"unless only one is left": {"a 2 rwmutex=1; short 2 rwmutex=1 hekaton=9",
+			"Choose hekaton|The ranking leaves out a."},
+		"a case that one skips":  {"a 2 rwmutex=1 epoch=2; b 2 rwmutex=9", "Choose epoch|The ranking leaves out b."},
+		"unequal work, if named": {"idle 2 rwmutex=1 hekaton=2", "Choose hekaton"},
 	} {
 		t.Run(name, func(t *testing.T) { says(t, answer(namedRun(c.rows)), c.want) })
 	}
@@ -203,7 +220,7 @@ func TestFinalistsClauses(t *testing.T) {
 		"a=1 b=2,2,3.1 c=2.9 d=3":                "c d",
 		"a=1 b=2 epoch=3 epoch-tsc=3.1":          "b epoch",
 		"a=1 b=2 epoch=3 epoch-tsc=4":            "b epoch epoch-tsc",
-		"a=1.5 basic=2 engine=3 hekaton=4 b=1.1": "a basic engine hekaton", // the best with plain calls, and with all features
+		"a=1.5 basic=2 engine=3 hekaton=4 b=1.1": "a basic engine hekaton", // the best of each level of features
 	} {
 		r := namedRun("x 2 rwmutex=1 " + speeds)
 		r.Scorecard, r.Store = true, rows("mix 2 rwmutex=1 "+speeds)

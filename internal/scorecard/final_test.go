@@ -93,7 +93,7 @@ func TestFinalReplacesItsSelection(t *testing.T) {
 	if text := flatText(contest(nil, 0, 0), "epoch"); !strings.Contains(text, "choose epoch-tsc.") {
 		t.Errorf("the final decides although it lacks a contender: %s", text)
 	}
-	says(t, flatText(contest(speeds{"epoch-tsc": 1.94}, 0, 0), "epoch"), "Choose epoch-tsc: ")
+	says(t, flatText(contest(nil, 0, 0), "epoch"), "A ranking needs 7 samples, not 6") // those before the final
 }
 
 func TestResumedFinalKeepsItsFinalists(t *testing.T) {

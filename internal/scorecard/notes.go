@@ -102,8 +102,8 @@ func (c *Card) Caveats() (caveats []string) {
 	add(len(c.run.Endurance) == 0, "This run did not look for growth or stalls.")
 	add(undecided, "For undecided, try a longer -endure, such as 1m.")
 	add(len(incomplete) > 0, strings.Join(incomplete, "; ")+": that work is skipped, and alone has only what every variant ran.")
-	add(slices.ContainsFunc(slices.Concat(c.cases[Alone], c.named), func(b rank.Case) bool { return b.Row.GC == "off" }),
-		"gc off favours variants that allocate.")
+	gcOff := func(b rank.Case) bool { return b.Row.GC == "off" }
+	add(slices.ContainsFunc(slices.Concat(c.cases[Alone], c.named), gcOff), "gc off favours variants that allocate.")
 	add(slices.ContainsFunc(c.named, func(b rank.Case) bool { return rank.Unequal(c.run, b.Row) }), rank.UnequalWork)
 	add(unreliable, "? marks threads that often waited for a CPU.")
 	caveats = append(caveats, c.run.Caveats...)

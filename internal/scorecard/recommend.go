@@ -112,7 +112,8 @@ func (c *Card) precision() string {
 		if c.facts.Named { // such a run takes as many samples as fit, also with -quick
 			remedy = "allow a longer -duration"
 		}
-		return fmt.Sprintf("A ranking needs %d samples, not %d: %s, or give -slices %[1]d.", ch.needed, ch.rounds, remedy)
+		return fmt.Sprintf("A ranking needs %d samples, not %d: %s, or give -slices %[1]d.", ch.needed, ch.rounds,
+			remedy)
 	}
 	if !c.byMargin(ch.basis) {
 		if len(ch.tied) > 1 && len(ch.basis) > 1 {
@@ -222,7 +223,8 @@ func (c *Card) worstCase() (sentence string) {
 	for s := range Store {
 		if rival := c.BestRival(leader, s); rival != nil && leader.Over(rival, s).Median < lowest {
 			lowest = leader.Over(rival, s).Median
-			worse = fmt.Sprintf(" It has %s× the throughput of %s %s.", summary.Factor(lowest), rival.Variant, s.Phrase())
+			worse = fmt.Sprintf(" It has %s× the throughput of %s %s.", summary.Factor(lowest), rival.Variant,
+				s.Phrase())
 		}
 	}
 	return sentence + worse

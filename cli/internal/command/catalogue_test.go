@@ -46,8 +46,10 @@ func TestCatalogueInRunAndCompare(t *testing.T) {
 	for i, row := range r.Measured() {
 		old := *row
 		old.Facts = result.RowFacts{}
-		if name := names[i/2]; row.FullName() != name || c.Lines[i/2].Workload != name || row.Facts.Kind != old.About().Kind {
-			t.Errorf("%s: the row is %s with the facts %+v, and an older one has %+v", name, row.Name(), row.Facts, old.About())
+		if name := names[i/2]; row.FullName() != name || c.Lines[i/2].Workload != name ||
+			row.Facts.Kind != old.About().Kind {
+			t.Errorf("%s: the row is %s with the facts %+v, and an older one has %+v", name, row.Name(), row.Facts,
+				old.About())
 		}
 	}
 }
@@ -82,7 +84,8 @@ func TestCatalogueInListPredictAndGate(t *testing.T) {
 	names := slices.DeleteFunc(usable(t, workloads.Predict), func(name string) bool {
 		return name == workloads.BuiltinTrace // on the test system, no unit of the trace ends
 	})
-	predicted, _ := succeed(t, "predict", "-variant", "epoch", "-cores", "1", "-save=", "-workload", strings.Join(names, ","))
+	predicted, _ := succeed(t, "predict", "-variant", "epoch", "-cores", "1", "-save=", "-workload",
+		strings.Join(names, ","))
 	contains(t, predicted, names...)
 }
 

@@ -20,7 +20,8 @@ func withFinal(t *testing.T, speedInFinal float64, rounds int) string {
 	r.Rows = append(r.Rows, scorecardtest.Row(result.Reference, result.FetchAdd, 2, 9, 1))
 	for _, row := range r.Store {
 		if speed := map[string]float64{"rwmutex": 1, "epoch": speedInFinal}[row.Variant]; speed > 0 {
-			r.Final = append(r.Final, scorecardtest.Row(row.Variant, row.Workload, row.Threads, rounds, speed, row.Params...))
+			r.Final = append(r.Final, scorecardtest.Row(row.Variant, row.Workload, row.Threads, rounds, speed,
+				row.Params...))
 		}
 	}
 	for _, row := range slices.Concat(r.Store, r.Final) {

@@ -32,7 +32,8 @@ func TestRunRecordsFacts(t *testing.T) {
 		"sharded/shards=4": {Family: "sharded", Defaults: "/shards=2"},
 		"epoch-tsc":        {Family: "epoch", Defaults: "/padding=true"},
 		"osic":             {Family: "osic", Lacks: r.AboutVariant("engine").Lacks},
-		"epoch-mine":       {Family: "epoch-mine", Lacks: "core.GroupCommitter,core.KeyReserver,core.Pinner,core.Recoverer,core.Serializer"},
+		"epoch-mine": {Family: "epoch-mine",
+			Lacks: "core.GroupCommitter,core.KeyReserver,core.Pinner,core.Recoverer,core.Serializer"},
 	} {
 		if got := r.Designs.Of(variant).Facts; got != want {
 			t.Errorf("%s: %+v, want %+v", variant, got, want)

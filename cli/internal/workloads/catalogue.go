@@ -59,8 +59,8 @@ var (
 		Gate:    notGated,
 		Predict: "starts goroutines, which predict cannot simulate: measure it with xbench run",
 	}}
-	operations = &Group{
-		Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; old-rows and those below it also by default"}
+	operations = &Group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; " +
+		"old-rows and those below it also by default"}
 	levels = &Group{Refusals: map[Command]string{Gate: notGated},
 		Heading: "ON AN MVCC STORE, run only when named; -workload ssi (serializable snapshot isolation) selects all"}
 	scripts = &Group{Heading: "ONLY FOR xbench check", Default: true, Only: Check,
@@ -71,15 +71,19 @@ var (
 
 // scorecard has the single operations that the scorecard uses, and their kinds.
 var scorecard = map[string]result.Kind{
-	OldRows: result.KindCalls, "txn-horizon/oldest=required": result.KindCalls, "txn-horizon/oldest=active": result.KindCalls,
-	"session-txn": result.KindSessions, "session-guarded": result.KindSessions, "session-horizon": result.KindHorizon,
+	OldRows: result.KindCalls,
+
+	"txn-horizon/oldest=required": result.KindCalls, "txn-horizon/oldest=active": result.KindCalls,
+	"session-txn": result.KindSessions, "session-guarded": result.KindSessions,
+	"session-horizon": result.KindHorizon,
 }
 
 // All returns the catalogue, in the order of xbench list.
 func All() (all []Entry) {
 	all = add(all, defaults, workload.All()...)
 	all = append(all, Entry{Name: BuiltinTrace, Kind: result.KindTrace, Group: defaults,
-		Summary: "replay of a PostgreSQL log: pgbench at several isolation levels, with savepoints and a long-running reader"})
+		Summary: "replay of a PostgreSQL log: pgbench at several isolation levels, " +
+			"with savepoints and a long-running reader"})
 	all = add(all, store, oltp.All(oltp.DefaultRows)...)
 	all = add(all, operations, workload.Operations()...)
 	all = add(all, levels, workload.Stored()...)

@@ -41,16 +41,19 @@ func find(by Command, name string) ([]Entry, error) {
 		return add(nil, store, l), nil
 	}
 	base := parameter.Base(name)
-	if found := slices.DeleteFunc(All(), func(e Entry) bool { return e.Name != name && parameter.Base(e.Name) != name }); len(found) > 0 {
+	other := func(e Entry) bool { return e.Name != name && parameter.Base(e.Name) != name }
+	if found := slices.DeleteFunc(All(), other); len(found) > 0 {
 		return found, nil
 	}
 	if _, number := parameter.Number(name); number {
-		return nil, fmt.Errorf("unknown workload %q: repeat the name for each value, as in ycsb-a/ops=1,ycsb-a/ops=16", name)
+		return nil, fmt.Errorf("unknown workload %q: repeat the name for each value, "+
+			"as in ycsb-a/ops=1,ycsb-a/ops=16", name)
 	}
 	family, keys := Names(func(e Entry) bool { return parameter.Base(e.Name) == base }), parameter.Keys(name)
 	switch idle := base == "txn-snapshot" && slices.Equal(keys, []string{"active"}); {
 	case idle && by == Gate:
-		return nil, fmt.Errorf("workload %q is not among the gate's benchmarks: choose %s", name, format.List(family, "or"))
+		return nil, fmt.Errorf("workload %q is not among the gate's benchmarks: choose %s",
+			name, format.List(family, "or"))
 	case idle:
 		mixes, err := workload.Find(name)
 		return add(nil, defaults, mixes...), err

@@ -68,7 +68,8 @@ func TraceName(file string) string {
 		}
 		return '-'
 	}, strings.TrimSuffix(base, filepath.Ext(base)))
-	if known, _ := workload.Find(name); known != nil || name == workloads.BuiltinTrace || !strings.ContainsFunc(name, unicode.IsLetter) {
+	known, _ := workload.Find(name)
+	if known != nil || name == workloads.BuiltinTrace || !strings.ContainsFunc(name, unicode.IsLetter) {
 		name = "trace-" + name
 	}
 	return name

@@ -12,7 +12,7 @@ import (
 )
 
 // A finding compares the workloads stage, and beside it the store stage. Each has its own joint confidence, so the
-// store changes no interval or verdict of the workloads. If only the store has selected cases, it takes the first place.
+// store changes no interval or verdict of the workloads. If only the store has selected cases, it comes first.
 type finding struct {
 	*compare.Comparison
 	Store *compare.Comparison `json:"store,omitempty"`
@@ -23,8 +23,10 @@ func withStore(a, b *result.Run, ofStore func(*result.Run) []result.Row,
 	judge func(a, b *result.Run) (*compare.Comparison, error)) (finding, error) {
 	part := func(r *result.Run) *result.Run {
 		store := r.StoreRun()
-		references := slices.DeleteFunc(slices.Clone(r.Rows), func(row result.Row) bool { return row.Variant != result.Reference })
-		store.Rows = slices.Concat(ofStore(r), references) // they tell the machine's drift
+		references := slices.DeleteFunc(slices.Clone(r.Rows), func(row result.Row) bool {
+			return row.Variant != result.Reference // these tell the machine's drift
+		})
+		store.Rows = slices.Concat(ofStore(r), references)
 		return store
 	}
 	main, err := judge(a, b)
@@ -35,7 +37,8 @@ func withStore(a, b *result.Run, ofStore func(*result.Run) []result.Row,
 	return finding{main, store}, err
 }
 
-// pairedRows returns the final if it has both variants, and else the first samples. Only the rows of one stage are paired.
+// pairedRows returns the final if it has both variants, and else the first samples.
+// Only the rows of one stage are paired.
 func pairedRows(r *result.Run, a, b string) []result.Row {
 	if finalists := scorecard.FinalCases(r).Variants(); slices.Contains(finalists, a) && slices.Contains(finalists, b) {
 		return r.Final

@@ -14,11 +14,13 @@ import (
 func TestEveryGatedWorkloadIsABenchmark(t *testing.T) {
 	testsize.Compiles(t)
 	names := workloads.Names(func(e workloads.Entry) bool { return e.Refusal(workloads.Gate) == "" })
-	chosen, err := (&gateFlags{workload: strings.Join(slices.Concat(names, gateLoads, quickGateLoads, twoThreadLoads), ",")}).loads()
+	chosen, err := (&gateFlags{workload: strings.Join(slices.Concat(names, gateLoads, quickGateLoads, twoThreadLoads),
+		",")}).loads()
 	if err != nil || !slices.Equal(chosen, names) {
 		t.Fatalf("the gate chooses %v, %v", chosen, err)
 	}
-	cmd := exec.CommandContext(t.Context(), "go", "test", "-C", build.SourceDir(), "-vet=off", "-run", "^$", "-benchtime", "1x",
+	cmd := exec.CommandContext(t.Context(), "go", "test", "-C", build.SourceDir(), "-vet=off", "-run", "^$",
+		"-benchtime", "1x",
 		"-cpu", "1", "-bench", "Workload/./^variant=epoch$|Workload/././^variant=epoch$", gatePackage)
 	out, err := cmd.CombinedOutput()
 	if err != nil {

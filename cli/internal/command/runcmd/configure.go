@@ -245,7 +245,8 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpu
 	}
 	store := f.store && (full || flagset.IsSet(f.set, "store"))
 	p.scorecard = full || store || p.endurance.Length > 0
-	p.ranksByStore = !f.costs && !cfg.Paced && (begun.RanksByStore || len(begun.Rows) == 0) // an older run keeps its rules
+	// An older run keeps its rules.
+	p.ranksByStore = !f.costs && !cfg.Paced && (begun.RanksByStore || len(begun.Rows) == 0)
 	switch {
 	case goroutines < 1 || goroutines > mostGoroutines:
 		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", goroutines, mostGoroutines)

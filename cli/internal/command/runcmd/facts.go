@@ -49,9 +49,13 @@ func designsOf(inv *base.Invocation, chosen []variants.Variant) result.Designs {
 
 func missingFeatures(m core.Manager) string {
 	offered := map[string]bool{
-		format.PlainCalls: workload.NeedPlainCalls(m) == nil, "core.GroupCommitter": is[core.GroupCommitter](m),
-		"core.KeyReserver": is[core.KeyReserver](m), "core.Retainer": is[core.Retainer](m), "core.Pinner": is[core.Pinner](m),
-		"core.Recoverer": is[core.Recoverer](m), "core.Serializer": is[core.Serializer](m),
+		format.PlainCalls:     workload.NeedPlainCalls(m) == nil,
+		"core.GroupCommitter": is[core.GroupCommitter](m),
+		"core.KeyReserver":    is[core.KeyReserver](m),
+		"core.Retainer":       is[core.Retainer](m),
+		"core.Pinner":         is[core.Pinner](m),
+		"core.Recoverer":      is[core.Recoverer](m),
+		"core.Serializer":     is[core.Serializer](m),
 	}
 	var lacks []string
 	for _, f := range format.Features {
