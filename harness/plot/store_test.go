@@ -22,6 +22,20 @@ func storeRows(factor float64) (rows []result.Row) {
 	return rows
 }
 
+func TestStorePlotKeepsItsPanelsApart(t *testing.T) {
+	r := scorecardtest.Run(scorecardtest.Three()[0], scorecardtest.Three()[2])
+	r.RanksByStore = true
+	for _, row := range r.Store {
+		speed := map[string]float64{"rwmutex": 1, "epoch": float64(row.Threads)}[row.Variant]
+		r.Final = append(r.Final, scorecardtest.Row(row.Variant, row.Workload, row.Threads, 9, speed, row.Params...))
+	}
+	for i, p := range newDrawing(r).store()[0].panels {
+		if got, want := p.lines[0].points[0].y, []float64{2, 256}[i]; math.Abs(got-want) > 1e-9 {
+			t.Errorf("panel %d has %v, want %v", i, got, want)
+		}
+	}
+}
+
 func TestStorePlotShowsTheFinal(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Three()[0], scorecardtest.Three()[2])
 	r.RanksByStore, r.Store = true, storeRows(1)

@@ -160,7 +160,7 @@ func (c *Card) choose(lines []*Line) choice {
 	case c.byMargin(basis):
 		ch.chosen = c.preferred(ch.tied, basis)
 	}
-	if len(ch.chosen) == all {
+	if len(ch.chosen) == all && (all == len(lines) || !c.facts.Named) {
 		ch.outcome = allTie
 	}
 	return ch
@@ -174,18 +174,30 @@ func (l *Line) mean(basis []Setting) rank.Series {
 	return rank.Mean(parts)
 }
 
+// anchored reports whether the store is ranked by the variants' ratios to each other, which its column then follows.
+// Everything else is ranked by the speed-ups over the baseline, as a matrix shows them.
+func (c *Card) anchored(basis []Setting) bool {
+	return c.byStore(basis) && !(c.ownMix && c.facts.Named)
+}
+
+// ahead returns the ratio by which l is ranked against other.
+func (c *Card) ahead(l, other *Line, basis []Setting) float64 {
+	if c.facts.OneRule && !c.anchored(basis) {
+		return c.lead(l, other, basis).Median
+	}
+	product := 1.0
+	for _, s := range basis {
+		product *= l.paired(other, s).Median
+	}
+	return product
+}
+
 func (c *Card) fastestFirst(lines []*Line, basis []Setting) []*Line {
 	sorted := func(reference *Line) []*Line {
-		score := map[*Line]float64{}
-		for _, l := range lines {
-			for _, s := range basis {
-				score[l] += float64(l.weights[s]) * math.Log(l.paired(reference, s).Median)
-			}
-		}
-		faster := func(a, b *Line) int { return cmp.Compare(score[b], score[a]) }
+		faster := func(a, b *Line) int { return cmp.Compare(c.ahead(b, reference, basis), c.ahead(a, reference, basis)) }
 		return slices.SortedStableFunc(slices.Values(lines), faster)
 	}
-	if c.byMargin(basis) {
+	if c.anchored(basis) {
 		return sorted(sorted(lines[0])[0]) // a slow reference would add its own noise
 	}
 	return sorted(lines[0])
@@ -195,7 +207,7 @@ func (c *Card) fastestFirst(lines []*Line, basis []Setting) []*Line {
 // a design's default variant stands for its others. In an imprecise run a much slower variant can tie, and
 // that one displaces no other. A user's engine may do more than its adapter, so features never displace it.
 func (c *Card) preferred(tied []*Line, basis []Setting) []*Line {
-	near := only(tied, func(l *Line) bool { return tied[0].paired(l, basis...).Median <= closeLead })
+	near := only(tied, func(l *Line) bool { return c.ahead(tied[0], l, basis) <= closeLead })
 	capable := slices.ContainsFunc(near, c.hasPlainCalls)
 	return only(tied, func(l *Line) bool {
 		return (!capable || c.hasPlainCalls(l) || l.Adapted) && l.defaultAmong(near) == nil

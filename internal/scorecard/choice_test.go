@@ -154,6 +154,7 @@ func TestTheUsersWorkloadsDecide(t *testing.T) {
 		"unless only one is left": {"a 2 rwmutex=1; short 2 rwmutex=1 hekaton=9",
 			"Choose hekaton|The ranking leaves out a."},
 		"a case that one skips":  {"a 2 rwmutex=1 epoch=2; b 2 rwmutex=9", "Choose epoch|The ranking leaves out b."},
+		"a tie of some":          {"a 2 rwmutex=1 epoch=1; short 2 rwmutex=1 epoch=1 hekaton=9", "Choose rwmutex or epoch"},
 		"unequal work, if named": {"idle 2 rwmutex=1 hekaton=2", "Choose hekaton"},
 	} {
 		t.Run(name, func(t *testing.T) { says(t, answer(namedRun(c.rows)), c.want) })
@@ -184,11 +185,17 @@ func TestTheWorstCaseCoversTheTable(t *testing.T) {
 func TestRatiosFollowTheTable(t *testing.T) {
 	const speeds = " 2 rwmutex=1 epoch=2,4,8 sharded=2,4,1"
 	for _, text := range []string{"a" + speeds, "mix" + speeds, "a" + speeds + "; log" + speeds} {
-		says(t, answer(namedRun(text)), "2.00× the throughput of sharded")
+		r := namedRun(text)
+		for _, r.Scorecard = range []bool{false, true} {
+			says(t, answer(r), "epoch has 2.00× the throughput of sharded|!1.00×")
+		}
 	}
-	r := namedRun("mix" + speeds)
-	r.Scorecard = true
+	r := namedRun("a 2 rwmutex=1") // the column of the store stage follows the ratios between the variants
+	r.Scorecard, r.Store = true, rows("mix"+speeds)
 	says(t, flatText(r), "1.00× the throughput of|!2.00×")
+	// The table puts epoch ahead, although hekaton is faster in most rounds.
+	says(t, answer(namedRun("short 2 rwmutex=0.5 hekaton=2,3,9 epoch=1,4,7")), "Choose epoch: it has 1.33×")
+	says(t, answer(namedRun("short 2 rwmutex=0.5 hekaton=1,4,7 epoch=2,3,9")), "Choose hekaton or epoch")
 }
 
 func TestStoredRunsKeepTheirRules(t *testing.T) {
@@ -242,4 +249,13 @@ func TestAVariantWithoutFiguresIsNoCandidate(t *testing.T) {
 	r := namedRun("a 2 rwmutex=1 epoch=2")
 	r.Scorecard, r.Facts.Named, r.Checks = true, false, []result.Check{{Variant: "hekaton"}}
 	says(t, answer(r), "Choose epoch")
+}
+
+func TestEveryVariantHasALineWithoutACheck(t *testing.T) {
+	r := namedRun("a 2 rwmutex=1 epoch=2")
+	r.Scorecard, r.Store = true, rows("mix 2 rwmutex=1 epoch=2 hekaton=4")
+	r.Skipped = []result.Skip{{Variant: "basic", Workload: "a", Lacks: "core.Retainer"}}
+	says(t, flatText(r), "Choose hekaton|basic lacks Retainer")
+	r.Rows = nil
+	says(t, flatText(r), "SPEED-UP over rwmutex| 4.00±0%")
 }

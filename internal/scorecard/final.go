@@ -102,7 +102,7 @@ func (c *Card) readFinal() {
 // each cell becomes the variant's ratio to the leader, times the leader's ratio to the baseline.
 func (c *Card) anchor() {
 	leader, base := c.choice.leader(), c.Line(c.Baseline)
-	if !c.byStore(c.choice.basis) || !c.run.Scorecard { // the matrix of speed-ups has the plain ratios
+	if !c.anchored(c.choice.basis) {
 		return
 	}
 	for _, l := range c.Lines {

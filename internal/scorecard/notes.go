@@ -96,8 +96,12 @@ func (c *Card) Caveats() (caveats []string) {
 		}
 	}
 	caveats = slices.Concat(CheckNotes(c.run.Checks), c.run.Designs.Notes(names(c.Lines)))
+	cause := "not every variant ran in the store."
+	if len(c.cases[Store]) == 0 {
+		cause = "this run has no figures from the store."
+	}
 	add(c.run.RanksByStore && len(c.choice.basis) > 0 && !c.byStore(c.choice.basis),
-		"The ranking uses microbenchmarks, because not every variant ran in the store.")
+		"The ranking uses microbenchmarks, because "+cause)
 	add(len(c.run.Checks) == 0, "This run did not check correctness.")
 	add(len(c.run.Endurance) == 0, "This run did not look for growth or stalls.")
 	add(undecided, "For undecided, try a longer -endure, such as 1m.")

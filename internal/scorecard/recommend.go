@@ -206,6 +206,9 @@ func (c *Card) worstCase() (sentence string) {
 				continue
 			}
 			r := b.Rates(leader.Variant).Over(b.Rates(l.Variant))
+			if base := b.Rates(c.Baseline); c.facts.OneRule && !c.anchored(c.choice.basis) {
+				r = tabled(r, b.Rates(leader.Variant).Over(base), b.Rates(l.Variant).Over(base))
+			}
 			if r.N > 0 && r.Short() {
 				return ""
 			}

@@ -3,6 +3,7 @@
 package scorecard
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -100,8 +101,11 @@ func Ranking(r *result.Run, failed []string) *Card {
 	for i, check := range r.Checks {
 		line(check.Variant).Check = &r.Checks[i]
 	}
-	for _, variant := range r.Variants() {
+	for _, variant := range slices.Concat(r.Variants(), r.StoreRun().Variants()) {
 		line(variant)
+	}
+	for _, skip := range r.Skipped {
+		line(skip.Variant)
 	}
 	for _, v := range Violations(r) {
 		line(v.Variant)
@@ -157,7 +161,7 @@ func (c *Card) collect() {
 	}
 	c.ownMix = len(c.cases[Store]) > 0 && c.run.RanksByStore
 	if m := rank.New(c.run.StoreRun()); m != nil && !c.ownMix {
-		c.cases[Store] = measured(m.Cases(m.Ends()...))
+		c.Baseline, c.cases[Store] = cmp.Or(c.Baseline, m.Baseline), measured(m.Cases(m.Ends()...))
 	}
 }
 

@@ -2,6 +2,7 @@ package command
 
 import (
 	"encoding/json"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/test/testfile"
 )
 
 // withFinal stores a default run from an idle machine. The workers of the store have waited for each other.
@@ -66,4 +68,17 @@ func TestCompareReachesTheStore(t *testing.T) {
 	}
 	out, log := succeed(t, "compare", "rwmutex", "epoch", "-in", short)
 	contains(t, out+log, "THE STORE", "tpc-b/rows=100000", "the store has cases without a verdict")
+
+	r := loadRun(t, fast)
+	stored := func() string {
+		text, _ := json.Marshal(r)
+		file := filepath.Join(t.TempDir(), "run.json")
+		testfile.Write(t, file, string(text))
+		return file
+	}
+	r.Rows = r.Rows[2:] // without rwmutex
+	refuses(t, exit.Usage, "-row 'Ycsb|Tpc' compares the store", "compare", "rwmutex", "epoch", "-in", stored())
+	r.Store, r.Final = nil, nil
+	_, out, _ = command(t, "compare", fast, stored())
+	contains(t, out, "Only one run has a store stage")
 }

@@ -35,7 +35,9 @@ func Choose(by Command, names []string) (chosen []Entry, err error) {
 }
 
 func find(by Command, name string) ([]Entry, error) {
-	if l, err := oltp.Find(name); err != nil {
+	if l, err := oltp.Find(name); err != nil && store.Refusal(by) != "" {
+		return []Entry{{Group: store}}, nil // correct parameters would not help
+	} else if err != nil {
 		return nil, err
 	} else if l != nil {
 		return add(nil, store, l), nil

@@ -97,7 +97,7 @@ EXIT CODES
 		if s := found.Store; s != nil && s.Count(compare.Slower) > 0 && found.Count(compare.Slower) == 0 {
 			return fmt.Errorf("in the store, %w", verdict(s))
 		} else if s != nil && !s.Complete() {
-			inv.Note("the store has cases without a verdict, which count for the exit code only with -row 'Ycsb|Tpc'")
+			inv.Note("the store has cases without a verdict, which the exit code does not show")
 		}
 		return verdict(found.Comparison)
 	}
@@ -145,7 +145,7 @@ func compareVariants(a, b, in string, o compare.Options) (none finding, err erro
 	if err := cmp.Or(errA, errB); err != nil {
 		return none, err
 	}
-	c, err := withStore(r, r, func(r *result.Run) []result.Row { return pairedRows(r, a, b) },
+	c, err := withStore(r, r, o, func(r *result.Run) []result.Row { return pairedRows(r, a, b) },
 		func(r, _ *result.Run) (*compare.Comparison, error) { return compare.Variants(r, a, b, o) })
 	if err != nil && !(slices.Contains(r.Variants(), a) && slices.Contains(r.Variants(), b)) {
 		return none, fmt.Errorf("%s (-in selects another run): %w", in, err)

@@ -29,7 +29,7 @@ func compareFiles(a, b string, o compare.Options) (none finding, err error) {
 		if o.Across { // ratios need paired rows
 			rows = func(r *result.Run) []result.Row { return r.Store }
 		}
-		c, err = withStore(runA, runB, rows, func(a, b *result.Run) (*compare.Comparison, error) {
+		c, err = withStore(runA, runB, o, rows, func(a, b *result.Run) (*compare.Comparison, error) {
 			return compare.Runs(a, b, o)
 		})
 		remedy = "-across compares ratios to " + result.Baseline + " only"

@@ -12,14 +12,15 @@ import (
 )
 
 // A finding compares the workloads stage, and beside it the store stage. Each has its own joint confidence, so the
-// store changes no interval or verdict of the workloads. If only the store has selected cases, it comes first.
+// store changes no interval or verdict of the workloads. If -row selects only cases of the store, they
+// are the only table.
 type finding struct {
 	*compare.Comparison
 	Store *compare.Comparison `json:"store,omitempty"`
 }
 
 // withStore compares two runs, and then the cases that ofStore selects from each.
-func withStore(a, b *result.Run, ofStore func(*result.Run) []result.Row,
+func withStore(a, b *result.Run, o compare.Options, ofStore func(*result.Run) []result.Row,
 	judge func(a, b *result.Run) (*compare.Comparison, error)) (finding, error) {
 	part := func(r *result.Run) *result.Run {
 		store := r.StoreRun()
@@ -31,8 +32,15 @@ func withStore(a, b *result.Run, ofStore func(*result.Run) []result.Row,
 	}
 	main, err := judge(a, b)
 	store, _ := judge(part(a), part(b)) // most runs have no store stage
-	if errors.Is(err, compare.ErrNothing) && store != nil {
-		return finding{Comparison: store}, nil
+	selected := func(row *result.Row) bool { return o.Rows == nil || o.Rows.MatchString(row.Name()) }
+	switch {
+	case errors.Is(err, compare.ErrNothing) && store != nil:
+		if !slices.ContainsFunc(append(a.Measured(), b.Measured()...), selected) {
+			return finding{Comparison: store}, nil
+		}
+		err = fmt.Errorf("%w; -row 'Ycsb|Tpc' compares the store stage", err)
+	case err == nil && (len(a.Store) == 0) != (len(b.Store) == 0):
+		main.Warnings = append(main.Warnings, "Only one run has a store stage, so that is not compared.")
 	}
 	return finding{main, store}, err
 }

@@ -5,6 +5,7 @@ package runcmd
 import (
 	"fmt"
 	"io"
+	"reflect"
 	"runtime"
 	"slices"
 	"strings"
@@ -336,6 +337,35 @@ func TestOwnMixHasNoFinal(t *testing.T) {
 		}
 		if got := planOn(t, machineOf(2, 1), f).onStore[finalStage] != nil; got != want {
 			t.Errorf("%s: a final is planned: %v", name, got)
+		}
+	}
+}
+
+func TestRunFactsByFlags(t *testing.T) {
+	const trace = "-trace ../../../../harness/trace/testdata/pgbench-mixed.trace"
+	rows := []result.Row{{Threads: 2}}
+	for _, c := range []struct {
+		args  string
+		begun result.Run
+		want  result.RunFacts
+	}{
+		{"", result.Run{}, result.RunFacts{OneRule: true, Reduces: true}},
+		{"-workload txn", result.Run{}, result.RunFacts{Named: true, OneRule: true, Reduces: true}},
+		{trace, result.Run{}, result.RunFacts{Named: true, OneRule: true, Reduces: true}},
+		{"-pace 1x", result.Run{}, result.RunFacts{Paced: true, OneRule: true, Reduces: true}},
+		{"-costs", result.Run{}, result.RunFacts{Costs: true, OneRule: true, Reduces: true}},
+		{"-workload txn", result.Run{Rows: rows}, result.RunFacts{}},
+		{"-workload txn -store", result.Run{Rows: rows, Stages: result.Stages{RanksByStore: true}},
+			result.RunFacts{Named: true, OneRule: true}},
+	} {
+		f, fs := newRunFlags(io.Discard)
+		if err := fs.Parse(strings.Fields(c.args)); err != nil {
+			t.Fatal(err)
+		}
+		p := planAfter(t, machineOf(2, 1), f, &c.begun)
+		ranks := c.want.OneRule && !c.want.Paced && !c.want.Costs
+		if p.facts.Builds = nil; !reflect.DeepEqual(p.facts, c.want) || p.ranksByStore != ranks {
+			t.Errorf("%q: %+v, want %+v; it ranks by the store: %v", c.args, p.facts, c.want, p.ranksByStore)
 		}
 	}
 }

@@ -22,8 +22,10 @@ import (
 func runFacts(f *runFlags, cfg *harness.Config, begun *result.Run) result.RunFacts {
 	facts := begun.About()
 	if len(begun.Rows) == 0 {
-		named := f.workload != "" || f.trace != ""
-		facts = result.RunFacts{Named: named, Paced: cfg.Paced, Costs: f.costs, OneRule: true, Reduces: true}
+		facts = result.RunFacts{Paced: cfg.Paced, Costs: f.costs, Reduces: true}
+	}
+	if len(begun.Rows) == 0 || begun.RanksByStore { // the other runs keep the rules of their release
+		facts.Named, facts.OneRule = f.workload != "" || f.trace != "", true
 	}
 	if !slices.Contains(facts.Builds, build.ID()) {
 		facts.Builds = append(slices.Clip(facts.Builds), build.ID())
