@@ -1,6 +1,7 @@
 package mvcc_test
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"testing"
@@ -8,7 +9,6 @@ import (
 	"xidlab/core"
 	"xidlab/core/spec"
 	"xidlab/harness/mvcc"
-	"xidlab/internal/format"
 	"xidlab/variants"
 	"xidlab/variants/epoch"
 )
@@ -30,7 +30,7 @@ func vacuumBesideIdleXid(t *testing.T, s *store) int {
 
 func TestVacuumByCSN(t *testing.T) {
 	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
-		if !slices.Contains([]string{"epoch", "readview", "commitcache", "osic", "hekaton"}, format.Design(v.Name)) {
+		if !slices.Contains([]string{"epoch", "readview", "commitcache", "osic", "hekaton"}, cmp.Or(v.Family, v.Name)) {
 			continue
 		}
 		if got := vacuumBesideIdleXid(t, mvcc.Open[int](v.New(), mvcc.Options{Hints: true})); got != 1 {
