@@ -12,10 +12,11 @@ import (
 
 // store is the overview of the store stage. As in the scorecard, a finalist has the figures of the final.
 func (d *drawing) store() []*Chart {
-	s, card, note := summary.New(d.run.StoreRun()), scorecard.New(d.run, nil), ""
+	s, note := summary.New(d.run.StoreRun()), ""
 	if s == nil {
 		return nil
 	}
+	card := scorecard.New(d.run, nil)
 	if final := summary.New(scorecard.FinalCases(d.run)); final != nil && card != nil && final.Baseline == s.Baseline {
 		finalists := slices.DeleteFunc(slices.Clone(s.Variants), func(v string) bool {
 			return v == s.Baseline || card.Line(v) == nil || !card.Line(v).InFinal()

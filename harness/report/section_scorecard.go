@@ -36,7 +36,7 @@ func (m *model) endurance() *Section {
 func (m *model) store() *Section {
 	about := Text("Whole transactions on an MVCC store, beside a vacuum. Only commits count.")
 	if len(m.runs) > 0 && len(m.runs[0].Final) > 0 {
-		about += " The finalists have more samples than the other variants."
+		about += " The caption of the first plot says which figures are from the final."
 	}
 	s := m.measuredSection("store", "In a store", "xbench run", about, m.figures("store", "length"))
 	stores := &model{variants: m.variants}
