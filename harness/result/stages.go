@@ -16,6 +16,8 @@ type Stages struct {
 	// Lengths has the further cases of that stage, whose parameter ops gives the number of operations in
 	// a transaction. They are not part of the scorecard.
 	Lengths []Row `json:"lengths,omitempty"`
+	// Curve has the workloads of Store with fewer workers. These cases only show how the store scales.
+	Curve []Row `json:"curve,omitempty"`
 	// Final has new samples of the cases of Store, for the baseline and the variants that may be the fastest.
 	Final []Row `json:"final,omitempty"`
 	// Clients has one case on the store for each variant, with the response times of single transactions.
@@ -49,6 +51,7 @@ type Stage struct {
 func StoreStages() []Stage {
 	return []Stage{
 		{"store", "store", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Store, &s.Lengths} }},
+		{"curve", "store with fewer workers", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Curve} }},
 		{"clients", "response times", true, func(s *Stages) []*[]Row { return []*[]Row{&s.Clients} }},
 		{"final", "final", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Final} }},
 	}

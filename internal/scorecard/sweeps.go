@@ -42,6 +42,19 @@ func StoreCases(r *result.Run) *result.Run {
 	return storeRun(r, slices.Concat(r.Store, r.Lengths))
 }
 
+// StoreCurve returns the store's scaling curves as a run of their own. It has no rows if r has no curve.
+// The highest point comes from the store stage and not from the final, so all points share their rounds.
+func StoreCurve(r *result.Run) *result.Run {
+	rows := slices.Clone(r.Curve)
+	for _, row := range r.Store {
+		continues := func(c result.Row) bool { return c.Variant == row.Variant && c.FullName() == row.FullName() }
+		if row.Threads <= r.Env.GOMAXPROCS && slices.ContainsFunc(r.Curve, continues) {
+			rows = append(rows, row)
+		}
+	}
+	return storeRun(r, rows)
+}
+
 // Sweeps returns the sweeps in the headline mode of r. For each parameter they come from one stage: from the
 // store stage if it belongs to a variant, and otherwise from the workloads that r selected. If that stage has none, they
 // come from the other. Sweeps leaves out the variants that violated the contract.
