@@ -79,6 +79,7 @@ sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
 internal/parameter         : internal/format
 internal/gotool            :
+internal/cgroup            :
 internal/textfile          :
 internal/spill             :
 internal/ledger            : core internal/sync/atomic internal/invariants
@@ -112,6 +113,7 @@ harness/gate/internal/*        :
 harness/gate               : harness/* internal/format
 harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
+harness/result             : core harness/* internal/cgroup internal/format internal/textfile
 harness/summary            : harness/* internal/format internal/rank
 harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/parameter
 harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/tabulate
@@ -123,7 +125,8 @@ paper                      : variants harness harness/* internal/format internal
 cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
-cli/internal/cpuload       : harness/pin
+cli/internal/limits        : internal/cgroup
+cli/internal/cpuload       : cli/internal/limits harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/lifecycle
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
