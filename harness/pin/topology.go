@@ -26,6 +26,10 @@ type Topology struct {
 	CPUs    []CPU  // the online CPUs, in ascending order of ID
 	Allowed []int  // IDs that this process may run on, ascending; nil if unknown
 	SMT     string // "on", "off" or "unknown"
+
+	// CoreTypes has the IDs for each type of core of a hybrid processor, the fastest type first.
+	// It is nil if the cores are alike, or if the system does not tell.
+	CoreTypes [][]int
 }
 
 // ReadTopology reads the topology from sysfs, and never fails. Without sysfs, the result lists the
@@ -49,6 +53,7 @@ func readTopology(sys fs.FS, allowed []int) Topology {
 			ids = append(ids, id)
 		}
 	}
+	t.CoreTypes = readCoreTypes(sys, ids)
 	nodes := readNodes(sys)
 	for _, id := range ids {
 		dir := path.Join("devices/system/cpu", "cpu"+strconv.Itoa(id), "topology")
@@ -74,8 +79,8 @@ func (t Topology) Nodes() int {
 }
 
 // Order returns the online, allowed CPUs in the order in which workers should use them. One CPU of
-// every core comes before any SMT sibling, and each of these two groups is ordered by NUMA node and
-// package. A CPU whose core is unknown counts as a separate core.
+// every core comes before any SMT sibling, and each of these two groups is ordered by type of core, NUMA
+// node and package. A CPU whose core is unknown counts as a separate core.
 func (t Topology) Order() []int {
 	type place struct{ pkg, core int }
 	type ranked struct {
@@ -99,6 +104,7 @@ func (t Topology) Order() []int {
 	slices.SortStableFunc(order, func(a, b ranked) int {
 		return cmp.Or(
 			cmp.Compare(a.sibling, b.sibling),
+			cmp.Compare(t.coreType(a.ID), t.coreType(b.ID)),
 			cmp.Compare(a.Node, b.Node),
 			cmp.Compare(a.Package, b.Package),
 			cmp.Compare(a.ID, b.ID),
