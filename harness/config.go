@@ -34,6 +34,9 @@ type Config struct {
 	Wanted func(variant, load string, threads int) bool
 	// HeadlineLoads are further workloads, measured only in the headline mode and without latencies.
 	HeadlineLoads []workload.Load
+	// Curve has those of Threads that only add points to a scaling curve. Their cases are measured in the headline
+	// mode, in every second round, and without latencies. With Store, they go to [result.Stages.Curve].
+	Curve []int
 	// Weight, if not nil, replaces the rule by which [Config.Budget] favours thread counts. It returns
 	// how many samples a case of the headline mode gets in each round. With 0, and in the other modes,
 	// a case gets only a few samples in all.

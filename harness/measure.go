@@ -103,7 +103,7 @@ func (m *measurement) earlierRows() []result.Row {
 		return *m.cfg.Into(&m.rec.Run().Stages)
 	}
 	if m.cfg.Store {
-		return slices.Concat(m.rec.Run().Store, m.rec.Run().Lengths)
+		return slices.Concat(m.rec.Run().Store, m.rec.Run().Lengths, m.rec.Run().Curve)
 	}
 	return m.rec.Run().Rows
 }
@@ -370,12 +370,18 @@ func (c *cell) finished(clock pin.Clock) result.Row {
 
 // save puts the rows into the recorder, in the order of the plan, and saves it.
 func (m *measurement) save() error {
-	put := m.rec.Put
-	var list []result.Row
-	if m.cfg.Into != nil {
+	put, into := m.rec.Put, m.cfg.Into
+	var list []result.Row // for into
+	if into != nil {
 		put = func(row result.Row) error { list = append(list, row); return nil }
 	} else if m.cfg.Store {
-		put = m.rec.PutStore
+		put = func(row result.Row) error {
+			if !slices.Contains(m.cfg.Curve, row.Threads) {
+				return m.rec.PutStore(row)
+			}
+			list, into = append(list, row), func(s *result.Stages) *[]result.Row { return &s.Curve }
+			return nil
+		}
 	}
 	for _, g := range m.groups {
 		for _, c := range g {
@@ -389,8 +395,8 @@ func (m *measurement) save() error {
 			}
 		}
 	}
-	if m.cfg.Into != nil {
-		m.rec.Update(func(s *result.Stages) { *m.cfg.Into(s) = list })
+	if into != nil {
+		m.rec.Update(func(s *result.Stages) { *into(s) = list })
 	}
 	return m.rec.Save()
 }

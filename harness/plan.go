@@ -72,11 +72,15 @@ func plan(cfg *Config) (groups []group) {
 		}
 		for _, mode := range modes {
 			for _, threads := range counts {
+				point := slices.Contains(cfg.Curve, threads)
+				if point && !cfg.covers(cfg.headline(), mode) {
+					continue
+				}
 				var g group
 				for _, v := range cfg.Variants {
 					if cfg.Wanted == nil || cfg.Wanted(v.Name, load.Name(), threads) {
 						c := newCell(load, v.Name, v.New, threads, mode)
-						c.untimed, c.typical = headlineOnly, cfg.Into != nil
+						c.untimed, c.typical = headlineOnly || point, cfg.Into != nil
 						if cfg.Facts != nil {
 							c.row.Facts = cfg.Facts(load)
 						}

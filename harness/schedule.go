@@ -28,6 +28,7 @@ type priority int
 const (
 	headline   priority = iota // headline mode, fewest and most threads
 	supporting                 // its other thread counts, and the reference rows
+	curvePoint                 // see Config.Curve
 	otherMode
 )
 
@@ -56,6 +57,7 @@ type schedule struct {
 
 func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 	s := &schedule{cfg: cfg, end: now.Add(cfg.Budget)}
+	ranked := slices.DeleteFunc(slices.Clone(cfg.Threads), func(n int) bool { return slices.Contains(cfg.Curve, n) })
 	for _, g := range groups {
 		c := g[0]
 		threads := c.row.Threads
@@ -64,11 +66,13 @@ func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 		case c.manager == nil:
 		case c.mode != cfg.headline():
 			t.priority = otherMode
+		case slices.Contains(cfg.Curve, threads):
+			t.priority = curvePoint
 		case cfg.Weight != nil:
 			if w := cfg.Weight(c.load.Name(), threads); w > 0 {
 				t.priority, t.weight = headline, w
 			}
-		case threads == slices.Min(cfg.Threads) || threads == slices.Max(cfg.Threads) || fixedWorkers(c.load) > 0:
+		case fixedWorkers(c.load) > 0 || threads == slices.Min(ranked) || threads == slices.Max(ranked):
 			t.priority = headline
 		}
 		if g.sampled(cfg) {
@@ -141,6 +145,8 @@ func (s *schedule) wanted(t *task) int {
 		return s.rounds
 	case t.priority == headline:
 		return s.rounds * t.weight
+	case t.priority == curvePoint:
+		return (s.rounds + 1) / 2
 	case s.cfg.MinRounds > 0:
 		return max(s.rounds/4, 1)
 	case t.priority == supporting:
@@ -265,5 +271,16 @@ func FullBudget(cfg Config) time.Duration {
 	_, s.rounds = s.bounds()
 	s.base = targetWindow
 	_, duration := s.left()
+	return duration
+}
+
+// LeastBudget returns how long the fewest and shortest samples of cfg are expected to take. [Measure] exceeds a
+// smaller [Config.Budget].
+func LeastBudget(cfg Config) time.Duration {
+	if len(cfg.Modes) == 0 {
+		return 0 // Measure rejects it
+	}
+	cfg.Budget = 0
+	_, duration := newSchedule(&cfg, plan(&cfg), time.Time{}).left()
 	return duration
 }

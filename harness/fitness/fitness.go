@@ -120,7 +120,7 @@ func (k *checker) quota() {
 	switch cpus, err := strconv.ParseFloat(strings.TrimSuffix(k.Env.Quota, " CPUs"), 64); {
 	case err == nil && cpus < float64(len(k.order)):
 		k.say("CPU quota", Wrong, fmt.Sprintf("a cgroup limits this process to %g of %d CPUs: the kernel stops all workers for tens of milliseconds when the quota is used up", cpus, len(k.order)),
-			"raise the limit (cpu.max), or use fewer CPUs: -cpus and -threads")
+			"raise the limit (cpu.max), or keep the default threads, which fit a quota of one CPU or more")
 	case err == nil || k.Env.Quota == "none":
 		k.say("CPU quota", Good, "no quota limits the workers", "")
 	default:

@@ -15,6 +15,7 @@ import (
 	"unicode"
 
 	"xidlab/harness/pin"
+	"xidlab/internal/cgroup"
 )
 
 // An Env describes the machine on which a run was measured. A value that cannot be determined is
@@ -257,42 +258,8 @@ func (r reader) mitigations() string {
 	return strings.Join(found, " | ")
 }
 
-// quota returns the tightest limit on the path from the root of the cgroups to
-// our own, of version 2 or 1.
 func (r reader) quota() string {
-	tightest, known := 0.0, false
-	limit := func(quota, period string) {
-		q, err1 := strconv.ParseFloat(quota, 64)
-		p, err2 := strconv.ParseFloat(period, 64)
-		if err1 == nil && err2 == nil && q > 0 && p > 0 && (tightest == 0 || q/p < tightest) {
-			tightest = q / p
-		}
-	}
-	for line := range strings.Lines(r.text("proc/self/cgroup")) {
-		parts := strings.SplitN(strings.TrimSpace(line), ":", 3)
-		if len(parts) != 3 {
-			continue
-		}
-		for group := path.Clean("/" + parts[2]); ; group = path.Dir(group) {
-			if parts[1] == "" {
-				for _, mount := range []string{"sys/fs/cgroup", "sys/fs/cgroup/unified"} {
-					if f := strings.Fields(r.text(path.Join(mount, group, "cpu.max"))); len(f) == 2 {
-						known = true
-						limit(f[0], f[1]) // "max 100000" is no limit
-					}
-				}
-			} else if strings.Contains(","+parts[1]+",", ",cpu,") {
-				dir := path.Join("sys/fs/cgroup", parts[1], group)
-				if q := r.text(path.Join(dir, "cpu.cfs_quota_us")); q != "" {
-					known = true
-					limit(q, r.text(path.Join(dir, "cpu.cfs_period_us"))) // -1 is no limit
-				}
-			}
-			if group == "/" {
-				break
-			}
-		}
-	}
+	tightest, known := cgroup.Quota(r.root)
 	switch {
 	case tightest > 0:
 		return strconv.FormatFloat(tightest, 'g', 4, 64) + " CPUs"

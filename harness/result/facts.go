@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"math/bits"
 	"strconv"
 	"strings"
@@ -50,7 +51,15 @@ type RunFacts struct {
 	OneRule        bool `json:"one_rule,omitempty"`
 	Reduces        bool `json:"reduces,omitempty"`         // traces get a reduced form, if a variant needs that
 	PinningChecked bool `json:"pinning_checked,omitempty"` // the harness has looked for variants that pinning slows
+
+	Procs int `json:"procs,omitempty"` // GOMAXPROCS during the measurements; see [Run.Procs]
+	// Thinned is set if the default thread counts leave out cases that releases up to 0.5.0 measured on this machine.
+	Thinned bool `json:"thinned,omitempty"`
 }
+
+// Procs returns GOMAXPROCS during the measurements. A CPU quota or a choice of CPUs makes it less than that of [Env],
+// which is part of the machine's fingerprint.
+func (r *Run) Procs() int { return cmp.Or(r.About().Procs, r.Env.GOMAXPROCS) }
 
 // Releases up to 0.5.0 recorded no facts, and a run that is built in Go may have none. The three methods below
 // derive them. No other code may guess a fact from a name or a message. The names and defaults here are those of

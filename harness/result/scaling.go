@@ -35,7 +35,7 @@ func (r *Run) Scalings() (list []Scaling) {
 	curves := map[string][]*Row{}
 	var names []string
 	for _, row := range r.Measured() {
-		if row.Threads > max(r.Env.GOMAXPROCS, 1) {
+		if row.Threads > max(r.Procs(), 1) {
 			continue
 		}
 		name := strings.Join([]string{row.FullName(), row.Variant, row.Mode()}, "\n")

@@ -107,6 +107,7 @@ type Endurance struct {
 	Capped      bool    `json:"capped,omitempty"`        // it reached the memory cap, which ends the run
 	Stalls      bool    `json:"stalls"`
 	Short       bool    `json:"short,omitempty"`     // too short to show a steady state
+	Limited     bool    `json:"limited,omitempty"`   // a lack of CPU time or memory may explain a stall or the growth
 	Violation   string  `json:"violation,omitempty"` // a wrong answer, a panic or a blocked call
 
 	Intervals []Interval `json:"intervals"` // in order of time

@@ -234,7 +234,7 @@ func (s *Summary) Caveats() (caveats []string) {
 		caveats = append(caveats, "The Go GC was on, but medians omit rare collections.")
 	}
 	if rank.Oversubscribed(s.Run, most.Threads) {
-		return append(caveats, fmt.Sprintf("%d threads shared %s, so those figures include scheduling delays.", most.Threads, format.Plural(s.Run.Env.CPUs(), "CPU")))
+		return append(caveats, fmt.Sprintf("%d threads shared %s, so those figures include scheduling delays.", most.Threads, format.Plural(rank.CPUs(s.Run), "CPU")))
 	}
 	return append(caveats, fmt.Sprintf("Nothing was measured beyond %s.", format.Plural(most.Threads, "thread")))
 }

@@ -1,6 +1,7 @@
 package rank
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -127,8 +128,11 @@ func (c Case) Rates(variant string) Series { return c.Entries[variant].Rates }
 
 // Oversubscribed reports whether so many threads shared CPUs in r.
 func Oversubscribed(r *result.Run, threads int) bool {
-	return r.Env.CPUs() > 0 && threads > r.Env.CPUs()
+	return CPUs(r) > 0 && threads > CPUs(r)
 }
+
+// CPUs returns how many CPUs r used at a time, or 0 if that is unknown.
+func CPUs(r *result.Run) int { return cmp.Or(r.About().Procs, r.Env.CPUs()) }
 
 func unreliable(r *result.Run, row *result.Row) bool {
 	f := r.Figures(row)

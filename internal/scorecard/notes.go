@@ -81,10 +81,14 @@ func addOnce(list []string, s string) []string {
 
 // Caveats returns the limits of the card, the most important first.
 func (c *Card) Caveats() (caveats []string) {
-	var incomplete []string
+	var incomplete, limited []string
 	undecided, unreliable := false, false
 	for _, l := range c.Lines {
-		undecided = undecided || l.Verdict() == Undecided
+		if l.Verdict() == Undecided && l.Endurance.Limited {
+			limited = append(limited, l.Variant)
+		} else if l.Verdict() == Undecided {
+			undecided = true
+		}
 		unreliable = unreliable || slices.ContainsFunc(l.Speedups[:], func(s Speedup) bool { return s.Unreliable })
 		if lacks := c.lacks(l); len(lacks) > 0 {
 			incomplete = append(incomplete, l.Variant+" lacks "+strings.Join(lacks, ", "))
@@ -104,6 +108,8 @@ func (c *Card) Caveats() (caveats []string) {
 		"The ranking uses microbenchmarks, because "+cause)
 	add(len(c.run.Checks) == 0, "This run did not check correctness.")
 	add(len(c.run.Endurance) == 0, "This run did not look for growth or stalls.")
+	add(len(limited) > 0, "The process was throttled or short of memory, which leaves "+format.First(limited, 3)+
+		" undecided; raise its limits, or stop other programs.")
 	add(undecided, "For undecided, try a longer -endure, such as 1m.")
 	add(len(incomplete) > 0, strings.Join(incomplete, "; ")+": that work is skipped, and alone has only what every variant ran.")
 	gcOff := func(b rank.Case) bool { return b.Row.GC == "off" }
@@ -113,7 +119,7 @@ func (c *Card) Caveats() (caveats []string) {
 	caveats = append(caveats, c.run.Caveats...)
 	add(c.objections() != "", c.worstCase())
 	add(len(c.run.Endurance) > 0, "A verdict covers only the length of its run.")
-	add(c.run.Env.CPUs() > 0, "Nothing was measured beyond "+format.Plural(c.run.Env.CPUs(), "CPU")+".")
+	add(rank.CPUs(c.run) > 0, "Nothing was measured beyond "+format.Plural(rank.CPUs(c.run), "CPU")+".")
 	return present(caveats...)
 }
 

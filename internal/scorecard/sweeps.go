@@ -48,7 +48,7 @@ func StoreCurve(r *result.Run) *result.Run {
 	rows := slices.Clone(r.Curve)
 	for _, row := range r.Store {
 		continues := func(c result.Row) bool { return c.Variant == row.Variant && c.FullName() == row.FullName() }
-		if row.Threads <= r.Env.GOMAXPROCS && slices.ContainsFunc(r.Curve, continues) {
+		if row.Threads <= r.Procs() && slices.ContainsFunc(r.Curve, continues) {
 			rows = append(rows, row)
 		}
 	}
@@ -129,7 +129,7 @@ func namedKeys(r *result.Run, ofVariant bool) (keys []string) {
 
 // VariantSpecs returns the parameters of a variant, with the defaults that they had in r.
 func VariantSpecs(r *result.Run, variant string) []parameter.Spec {
-	specs := parameter.OfVariant(parameter.Base(variant), r.Env.GOMAXPROCS)
+	specs := parameter.OfVariant(parameter.Base(variant), r.Procs())
 	return parameter.Recorded(specs, r.AboutVariant(variant).Defaults)
 }
 

@@ -157,7 +157,7 @@ func writeDetails(out io.Writer, r *result.Run) error {
 
 // crowded reports whether so many threads take turns. Then the tail of latencies
 // matters: who waits for one that has no CPU waits for a turn of others.
-func crowded(r *result.Run, threads int) bool { return threads > r.Env.GOMAXPROCS }
+func crowded(r *result.Run, threads int) bool { return threads > r.Procs() }
 
 // quantiles writes those that the sample was large enough for.
 func quantiles(l result.Latency) string {

@@ -52,7 +52,7 @@ func (s *Sides) Build(ctx context.Context, layouts []uint64, keepGoing bool, wan
 	}
 	errs := make([]error, len(jobs))
 	var builds errgroup.Group
-	builds.SetLimit(runtime.NumCPU())
+	builds.SetLimit(min(runtime.NumCPU(), runtime.GOMAXPROCS(0))) // the latter follows a CPU quota
 	for i, j := range jobs {
 		builds.Go(func() error {
 			errs[i] = s.Trees[j.side].build(ctx, j.pair.Sides[j.side], j.layout, file(j, j.side))
