@@ -45,6 +45,9 @@ type Config struct {
 	Clock      pin.Clock
 	Heap       func(collect bool) int64 // usually LiveHeap
 	Progress   func(done float64)
+
+	CapLowered bool           // Cap is what the memory allows, so a correct manager may reach it
+	CPUTime    func() CPUTime // usually ReadCPUTime; if nil, the process counts as not throttled
 }
 
 // LiveHeap returns the bytes that the last cycle of the Go GC found alive. With collect it runs
@@ -70,6 +73,8 @@ type run struct {
 	baseHeap    int64 // before the manager existed
 	initialHeap int64 // of the manager after its warm-up
 	start       int64 // in ticks of Clock
+
+	lost float64 // see watchCPU
 
 	settled   atomic.Int64 // transactions of settle
 	stop      atomic.Bool
@@ -157,6 +162,7 @@ func (r *run) measure(e *result.Endurance) {
 		r.turn = new(sync.Mutex)
 	}
 	r.initialHeap = r.settle(warmUp)
+	lost := r.watchCPU()
 	r.start = r.Clock.Now()
 	r.serve()
 	elapsed := r.since(r.Clock.Now())
@@ -165,6 +171,7 @@ func (r *run) measure(e *result.Endurance) {
 	}
 	e.Seconds, e.Transactions = elapsed.Seconds(), r.transactions()
 	finalHeap := r.heap(true) // the heap may have doubled since the last cycle of the Go GC
+	r.lost = lost()
 	horizon := r.horizon()
 	// A manager may free memory only in the course of later operations.
 	further := int64(0)

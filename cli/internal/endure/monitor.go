@@ -33,7 +33,7 @@ type monitor struct {
 	// A horizon that advances by a few xids now and then has no long stall. It is behind if it
 	// needs three quarters of the run to pass the xids of the run's first eighth.
 	early  core.Xid
-	behind bool
+	behind time.Duration // for how long, or 0
 
 	pending []milestone // see lag
 }
@@ -118,6 +118,6 @@ func (m *monitor) follow(r *run, began time.Duration, horizon core.Xid) {
 	}
 	m.nextCall, m.longest = 0, max(m.longest, began-m.advanced)
 	if m.horizon < m.early && began-r.Length/8 >= max(r.StallLimit, r.Length*3/4) {
-		m.behind = true
+		m.behind = max(m.behind, began-r.Length/8)
 	}
 }

@@ -62,8 +62,11 @@ func (r *run) summarize(e *result.Endurance, elapsed time.Duration) {
 // A rising heap alone is no growth, because a correct manager keeps what preempted transactions
 // need. The manager grows if it reaches the cap, if it is halfway there and still rising, or if it
 // rose and does not free the memory at rest.
+//
+// If the process has lost a share of its CPU time, a preempted transaction waits correspondingly longer.
+// A finding that this or a lowered cap may explain leaves the run undecided.
 func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
-	m := &r.monitor
+	m, limit := &r.monitor, time.Duration(float64(r.StallLimit)/(1-r.lost))
 	e.PeakHeap = max(r.initialHeap, finalHeap, e.RestingHeap)
 	firstHalf := []float64{0}
 	for i, p := range m.peaks {
@@ -79,12 +82,14 @@ func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
 	switch e.Capped = peak > r.Cap; {
 	case kept > r.noise() && float64(kept) > leakFactor*median:
 		e.Grows, e.BytesPerTxn = true, float64(kept)/float64(e.Transactions+further)
-	case e.Capped || rising:
+	case !r.CapLowered && (e.Capped || rising && r.Length > limit):
 		e.Grows, e.BytesPerTxn = true, float64(peak)/float64(max(e.Transactions, 1))
 	}
-	e.LongestStall, e.Stalls = m.longest.Seconds(), m.longest >= r.StallLimit || m.behind
+	e.LongestStall, e.Stalls = m.longest.Seconds(), max(m.longest, m.behind) >= limit
+	e.Limited = !e.Stalls && max(m.longest, m.behind) >= r.StallLimit || !e.Grows && (e.Capped || rising)
 	// A stall over half of the run might have reached the limit in a longer one.
 	e.Short = r.Length <= r.StallLimit || m.longest > r.Length/2 || m.horizon < m.early || e.Transactions < r.noise()/leastLeak
+	e.Short = e.Short || e.Limited
 	// Memory that stays at rest is a cache only if the heap was level at about that size. Otherwise
 	// the heap under load may hide a slow leak.
 	if !e.Grows && kept > r.noise() && (median > leakFactor*float64(kept) || float64(final) > levelFactor*median) {
@@ -94,4 +99,7 @@ func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
 
 // DefaultCap grows with the goroutines, because a manager may keep a record of every transaction
 // since the oldest preempted one began.
-func DefaultCap(goroutines int) int64 { return int64(max(goroutines, 64)) * (2 << 20) }
+func DefaultCap(goroutines int) int64 { return int64(max(goroutines, 64)) * CapPerGoroutine }
+
+// CapPerGoroutine is in bytes.
+const CapPerGoroutine = 2 << 20

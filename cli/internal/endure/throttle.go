@@ -1,0 +1,43 @@
+package endure
+
+import (
+	"runtime/metrics"
+	"time"
+
+	"xidlab/harness/pin"
+)
+
+// A CPUTime has two totals of this process. A quota, a stop signal or another process makes Got fall behind
+// Wanted. A manager that blocks its callers does not, because the Go scheduler then leaves its processors idle.
+type CPUTime struct {
+	Wanted time.Duration // the elapsed time for which the processors of the Go scheduler were not idle
+	Got    time.Duration // the CPU time by the kernel's count, or pin.Unknown
+}
+
+// ReadCPUTime must directly follow a cycle of the Go GC, because the runtime updates its totals only then.
+func ReadCPUTime() CPUTime {
+	s := []metrics.Sample{{Name: "/cpu/classes/total:cpu-seconds"}, {Name: "/cpu/classes/idle:cpu-seconds"}}
+	metrics.Read(s)
+	seconds := s[0].Value.Float64() - s[1].Value.Float64()
+	return CPUTime{Wanted: time.Duration(seconds * float64(time.Second)), Got: pin.ProcessUsage().CPU}
+}
+
+// A process with fullShare counts as not throttled, since waking a thread takes some time on an idle machine too.
+const fullShare, leastShare = 0.9, 0.001
+
+// watchCPU returns a function that tells which share of the wanted CPU time the process has since lost.
+// That is 0 unless the process is known to have been throttled.
+func (r *run) watchCPU() (lost func() float64) {
+	if r.CPUTime == nil {
+		return func() float64 { return 0 }
+	}
+	before := r.CPUTime()
+	return func() float64 {
+		now := r.CPUTime()
+		got, wanted := float64(now.Got-before.Got), float64(now.Wanted-before.Wanted)
+		if now.Got == pin.Unknown || got >= fullShare*wanted {
+			return 0
+		}
+		return 1 - max(got/wanted, leastShare)
+	}
+}
