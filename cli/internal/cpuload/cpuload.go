@@ -7,13 +7,14 @@ import (
 
 	"github.com/prometheus/procfs"
 
+	"xidlab/cli/internal/limits"
 	"xidlab/harness/pin"
 )
 
 // Watch returns a function that reports whether other processes and the hypervisor have since
 // taken over a fifth of this process's CPUs. It reports false where the system does not tell.
 func Watch() (busy func() bool) {
-	cpus, _ := pin.Allowed() // without the list, no external time is found
+	cpus := limits.Allowed() // without the list, no external time is found
 	began, before := time.Now(), external(cpus)
 	return func() bool {
 		const resolution = 20 * time.Millisecond

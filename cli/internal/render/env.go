@@ -11,7 +11,7 @@ import (
 
 // Env writes a description of the machine. order lists the CPUs in the order in which they are
 // assigned to workers.
-func Env(out io.Writer, e result.Env, order []int, pinErr error, clock pin.Clock) error {
+func Env(out io.Writer, e result.Env, top pin.Topology, procs int, pinErr error, clock pin.Clock) error {
 	pinnable := "yes, verified on each of these CPUs"
 	if pinErr != nil {
 		pinnable = "no: " + pinErr.Error()
@@ -22,7 +22,7 @@ func Env(out io.Writer, e result.Env, order []int, pinErr error, clock pin.Clock
 		{"processor", e.CPU},
 		{"CPUs online", e.Online},
 		{"CPUs allowed", e.Allowed},
-		{"CPU order", fmt.Sprint(order)},
+		{"CPU order", fmt.Sprint(top.Order())},
 		{"pinning", pinnable},
 		{"SMT", e.SMT},
 		{"NUMA nodes", number(e.Nodes)},
@@ -34,7 +34,7 @@ func Env(out io.Writer, e result.Env, order []int, pinErr error, clock pin.Clock
 		{"mitigations", e.Mitigations},
 		{"CPU quota", e.Quota},
 		{"Go", e.Go},
-		{"GOMAXPROCS", number(e.GOMAXPROCS)},
+		{"GOMAXPROCS", number(procs)},
 		{"clock source", e.ClockSource},
 		{"benchmark clock", fmt.Sprintf("%s; a read costs %.1f ns, it advances in steps of %.1f ns", e.Clock, clock.Nanoseconds(clock.Overhead()), clock.Nanoseconds(step(clock)))},
 		{"run delay", known(pin.ThreadUsage().RunDelay != pin.Unknown)},

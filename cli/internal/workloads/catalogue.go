@@ -78,6 +78,12 @@ var scorecard = map[string]result.Kind{
 	"session-horizon": result.KindHorizon,
 }
 
+// curves has the microbenchmarks that a default run measures at all its thread counts.
+var curves = []string{"txn", "mixed", "session-guarded"}
+
+// HasCurve reports whether the workload is one of curves.
+func (e Entry) HasCurve() bool { return slices.Contains(curves, e.Name) }
+
 // All returns the catalogue, in the order of xbench list.
 func All() (all []Entry) {
 	all = add(all, defaults, workload.All()...)

@@ -43,11 +43,7 @@ func NewSaver(inv *Invocation, dir, kind string) (*Saver, error) {
 
 // ThisMachine returns the environment as runs have it, so that one machine has one
 // folder.
-func (inv *Invocation) ThisMachine() result.Env {
-	top := inv.Topology()
-	defer SetProcs(top)()
-	return result.ReadEnv(top, inv.Clock())
-}
+func (inv *Invocation) ThisMachine() result.Env { return EnvOf(inv.Topology(), inv.Clock()) }
 
 // Save writes the file, to which fill adds what its kind is about. It is partial if
 // something is missing.

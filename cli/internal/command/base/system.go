@@ -7,6 +7,7 @@ import (
 
 	"xidlab/cli/internal/cpuload"
 	"xidlab/cli/internal/endure"
+	"xidlab/cli/internal/limits"
 	"xidlab/cli/internal/predict"
 	"xidlab/harness"
 	"xidlab/harness/evidence"
@@ -22,6 +23,8 @@ import (
 // clock. Tests substitute a fixed machine and runs that end by count.
 type System struct {
 	Topology func() pin.Topology
+	Limits   func() limits.Limits
+	Confine  func(cpus []int) (undo func(), err error)
 	TryPins  func(cpus []int) error
 	Clock    func() pin.Clock
 	Now      func() time.Time
@@ -43,12 +46,14 @@ func RealSystem() System {
 		Topology: pin.ReadTopology, TryPins: tryPins, Clock: pin.NewClock, Now: time.Now, Sleep: time.Sleep,
 		Measure: harness.Measure, Stress: stress.Run, Survey: survey.Run, Gate: gate.Run, HardwareClock: checkHardwareClock,
 		Simulator: BuildSimulator, Published: predict.Published, Endure: endure.Run, WatchLoad: cpuload.Watch,
+		Limits: limits.Read, Confine: limits.Confine,
 	}
 }
 
-// checkHardwareClock runs the check with the GOMAXPROCS that measurements have.
+// checkHardwareClock runs the check within the CPU quota, but with the two threads that it needs.
 func checkHardwareClock() error {
-	defer SetProcs(pin.ReadTopology())()
+	procs := max(limits.Read().Threads(len(pin.ReadTopology().Order())), 2)
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(procs))
 	return variants.CheckHardwareClock()
 }
 
@@ -65,11 +70,4 @@ func tryPins(cpus []int) error {
 		}
 	}
 	return nil
-}
-
-// SetProcs makes GOMAXPROCS the number of CPUs, whatever quotas and variables
-// say: it is the same for all rows, and a part of the machine's fingerprint.
-func SetProcs(top pin.Topology) (undo func()) {
-	was := runtime.GOMAXPROCS(len(top.Order()))
-	return func() { runtime.GOMAXPROCS(was) }
 }

@@ -144,12 +144,16 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	if f.list {
 		return render.Scripts(inv.Out)
 	}
-	top := inv.Topology()
 	subjects, off, err := checkSubjects(inv, f)
 	if err != nil {
 		return exit.UsageError(err)
 	}
 	defer off()
+	top, leave, err := enterLimits(inv, f.CPUs)
+	if err != nil {
+		return err
+	}
+	defer leave()
 	cfg, notes, err := Configure(inv, &f.Settings, top)
 	if err != nil {
 		return err
@@ -159,7 +163,6 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	if err != nil {
 		return err
 	}
-	defer base.SetProcs(top)()
 	lacks := map[string][]string{} // asked first: New may block once a manager has
 	gaps := map[string][]string{}
 	for _, s := range subjects {

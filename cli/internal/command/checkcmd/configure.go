@@ -37,7 +37,7 @@ func Configure(inv *base.Invocation, f *Settings, top pin.Topology) (cfg *stress
 	if err != nil {
 		return nil, nil, exit.UsageError(err)
 	}
-	workers, err := checkWorkers(f.Threads, len(cpus))
+	workers, err := checkWorkers(f.Threads, inv.Limits().Threads(len(cpus)))
 	if err != nil {
 		return nil, nil, exit.UsageError(err)
 	}
@@ -83,6 +83,23 @@ func Configure(inv *base.Invocation, f *Settings, top pin.Topology) (cfg *stress
 		}
 	}
 	return cfg, notes, nil
+}
+
+// enterLimits confines the process to the CPUs of the list, and fits it to its quota. It keeps two threads
+// under any quota, because calls must overlap.
+func enterLimits(inv *base.Invocation, list string) (top pin.Topology, leave func(), err error) {
+	top = inv.Topology()
+	cpus, err := base.ChosenCPUs(list, top)
+	if err != nil {
+		return top, nil, exit.UsageError(err)
+	}
+	limits := inv.Limits()
+	procs := max(limits.Threads(len(cpus)), 2)
+	if procs < len(cpus) {
+		inv.Note(fmt.Sprintf("the cgroup has %s, so the default threads are those for %d CPUs", limits.Quota(), procs))
+	}
+	top, leave = inv.Enter(top, cpus, procs)
+	return top, leave, nil
 }
 
 // checkWorkers returns the numbers of the list; by default one that has a CPU

@@ -30,7 +30,7 @@ func isolationVariants(ctx context.Context, inv *base.Invocation, f *checkFlags)
 	if f.list {
 		return render.Levels(inv.Out)
 	}
-	if name := flagset.FirstChanged(f.set, "trace", "threads", "cpus", "recordings"); name != "" {
+	if name := flagset.FirstChanged(f.set, "trace", "threads", "recordings"); name != "" {
 		return exit.UsageError(fmt.Errorf("-%s has no meaning with -isolation", name))
 	}
 	if f.Duration <= 0 {
@@ -49,6 +49,13 @@ func isolationVariants(ctx context.Context, inv *base.Invocation, f *checkFlags)
 		return exit.UsageError(err)
 	}
 	defer off()
+	if f.CPUs != "" { // otherwise the Go runtime's default holds, which follows the quota
+		_, leave, err := enterLimits(inv, f.CPUs)
+		if err != nil {
+			return err
+		}
+		defer leave()
+	}
 	save, err := base.NewSaver(inv, f.save, evidence.KindIsolation)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/endure"
+	"xidlab/cli/internal/limits"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
@@ -40,6 +41,8 @@ func System(midway func(context.Context)) base.System {
 	host := base.RealSystem()
 	return base.System{
 		Topology: func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{ID: 0}, {ID: 1, Core: 1}}} },
+		Limits:   func() limits.Limits { return limits.Limits{} },
+		Confine:  func([]int) (func(), error) { return func() {}, nil },
 		TryPins:  func([]int) error { return nil },
 		Clock:    func() pin.Clock { return new(StepClock) },
 		Now:      func() time.Time { return time.Time{} },
@@ -64,6 +67,7 @@ func System(midway func(context.Context)) base.System {
 		WatchLoad: func() func() bool { return func() bool { return false } },
 		Endure: func(ctx context.Context, cfg endure.Config) (result.Endurance, error) {
 			midway(ctx)
+			cfg.CPUTime = nil // it depends on the load
 			return host.Endure(ctx, cfg)
 		},
 		Simulator: formulaSimulator(midway),

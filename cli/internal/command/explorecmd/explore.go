@@ -43,7 +43,7 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs.DurationVar(&f.budget, "budget", exploreBudget,
 		"total search time, without the build; exceeded if it is too short\n\tto start most searches")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for generated-sequences, and for the pct and random strategies")
-	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "search in `N` processes")
+	fs.IntVar(&f.processes, "processes", inv.Limits().Threads(runtime.NumCPU()), "search in `N` processes")
 	fs.BoolVar(&f.list, "list", false, "list the programs and exit")
 	fs.BoolVar(&f.asked, "asked", false, "check only the program's own calls, without the added checks of\n\tsnapshot bounds and of the final state")
 	fs.BoolVar(&f.mistakes, "mistakes", false, "show minimal counterexamples for five bugs of a published design")
@@ -115,7 +115,7 @@ func MutantsCommand(inv *base.Invocation) *ffcli.Command {
 	fs.BoolVar(&f.list, "list", false, "list the mutants and exit")
 	fs.BoolVar(&f.full, "full", false, "run every test layer on every mutant, not only the layers required to kill it")
 	fs.DurationVar(&f.budget, "budget", 20*time.Minute, "approximate total time limit")
-	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "run in `N` processes")
+	fs.IntVar(&f.processes, "processes", inv.Limits().Threads(runtime.NumCPU()), "run in `N` processes")
 	base.SaveFlag(fs, &f.save)
 	return &ffcli.Command{
 		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Inject bugs into the variants and show which tests detect them.",

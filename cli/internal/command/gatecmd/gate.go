@@ -146,7 +146,8 @@ func (f *gateFlags) options(ctx context.Context, inv *base.Invocation, fs *flag.
 	if err := f.check(o); err != nil {
 		return nil, nil, exit.UsageError(err)
 	}
-	order := inv.Topology().Order()
+	top := inv.Topology()
+	order := top.Order()
 	if o.Targets, err = f.targets(inv, len(order)); err != nil {
 		return nil, nil, exit.UsageError(err)
 	}
@@ -177,14 +178,14 @@ func (f *gateFlags) options(ctx context.Context, inv *base.Invocation, fs *flag.
 	}
 	if f.pinned != flagset.PinnedFalse {
 		if err := inv.TryPins(order); err == nil {
-			o.CPUs = order
+			o.CPUs = fastestLast(top)
 		} else if f.pinned == flagset.PinnedTrue {
 			return nil, nil, exit.EnvironmentError(fmt.Errorf("%w; leave out -pinned to run unpinned", err))
 		} else {
 			notes = append(notes, fmt.Sprintf("%v: processes are not pinned to CPUs, so a verdict needs more samples", err))
 		}
 	}
-	return o, notes, nil
+	return o, append(notes, machineNotes(o, top, inv.Limits())...), nil
 }
 
 // ownModule returns the root of the module of xbench, of which dir is a folder.

@@ -41,9 +41,9 @@ func Command(inv *base.Invocation) *ffcli.Command {
 					own = append(own, v.Name)
 				}
 			}
-			defer base.SetProcs(inv.Topology())() // as in a run, for the default number of shards
+			procs := inv.Limits().Threads(len(inv.Topology().Order())) // as in a run, for the default number of shards
 			return cmp.Or(render.List(inv.Out, base.Measured(all)),
-				render.Parameters(inv.Out, own, runtime.GOMAXPROCS(0)))
+				render.Parameters(inv.Out, own, procs))
 		}),
 	}
 }
@@ -66,9 +66,8 @@ EXIT CODES
 		Exec: flagset.NoArguments(func(context.Context) error {
 			top := inv.Topology()
 			pinErr := inv.TryPins(top.Order())
-			defer base.SetProcs(top)()
 			clock := inv.Clock()
-			e := result.ReadEnv(top, clock)
+			e := base.EnvOf(top, clock)
 			if *check {
 				return checkFitness(inv, fitness.Machine{
 					Root: os.DirFS("/"), Env: e, Topology: top, PinErr: pinErr, Pause: func() { inv.Sleep(time.Second) },
@@ -77,7 +76,7 @@ EXIT CODES
 			if *asJSON {
 				return exit.UsageError(errors.New("-json requires -check"))
 			}
-			return render.Env(inv.Out, e, top.Order(), pinErr, clock)
+			return render.Env(inv.Out, e, top, inv.Limits().Threads(len(top.Order())), pinErr, clock)
 		}),
 	}
 }

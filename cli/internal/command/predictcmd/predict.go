@@ -66,7 +66,8 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs.Uint64Var(&f.seed, "seed", 1, "the first random seed; the same flags always give the same predictions")
 	fs.IntVar(&f.seeds, "seeds", predictSeeds, "simulate each point `N` times")
 	fs.Float64Var(&f.length, "length", 1, "multiply the length of a simulation, and its memory, by `X`")
-	fs.IntVar(&f.Processes, "processes", min(runtime.NumCPU(), predictProcesses), "simulate in `N` processes")
+	fs.IntVar(&f.Processes, "processes", min(inv.Limits().Threads(runtime.NumCPU()), predictProcesses),
+		"simulate in `N` processes")
 	fs.BoolVar(&f.validate, "validate", false, "print the model's error on published measurements, and on a result file\n\tif one is named")
 	fs.StringVar(&f.fit, "fit", "", "with -validate and a result file, write the calibrated profile to `FILE`")
 	fs.BoolVar(&f.json, "json", false, "print the result as JSON instead of text")

@@ -25,7 +25,7 @@ func (s *stagedRun) check(ctx context.Context) error {
 	if len(pending) == 0 {
 		return nil
 	}
-	cfg, err := s.plan.recording()
+	cfg, err := s.plan.recording(s.top)
 	if err != nil {
 		return err
 	}

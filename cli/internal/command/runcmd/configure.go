@@ -10,7 +10,6 @@ import (
 	"xidlab/cli/internal/command/checkcmd"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
 	"xidlab/harness/costs"
@@ -41,11 +40,6 @@ const (
 	// With equally many goroutines for each CPU, a preempted one waits equally long on every machine.
 	// The stall limit then stays below the length of the run, and the heap cap grows with the CPUs.
 	goroutinesPerCPU, leastGoroutines = 32, 64
-
-	// Starting and stopping more threads than this takes so long that a third thread count would
-	// not fit in five minutes.
-	mostForThreeCounts = 128
-	mostForScalingFit  = 64 // likewise for a fifth
 
 	quickRows   = 25_000 // filling the store takes longer than a short sample
 	manyWorkers = 256
@@ -92,14 +86,9 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if cfg.Facts = workloads.Facts; begun.About().Reduces { // an older release's run gains no cases
 		caveats = addReducedTraces(cfg, chosen)
 	}
-	if cfg.CPUs, err = base.ChosenCPUs(f.cpus, top); err != nil {
+	m, err := chooseMachine(f, cfg, top, inv.Limits(), begun)
+	if err != nil {
 		return nil, exit.UsageError(err)
-	}
-	if cfg.Threads, err = base.ChosenThreads(f.threads, len(cfg.CPUs)); err != nil {
-		return nil, exit.UsageError(err)
-	}
-	if f.costs {
-		measureCosts(f, cfg)
 	}
 	pinned := f.pinned
 	if pinned == flagset.PinnedAuto {
@@ -135,7 +124,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		return nil, exit.UsageError(err)
 	}
 	cfg.CheckPinning, cfg.MayUnpin = !f.costs && !cfg.Paced, f.pinned != flagset.PinnedTrue
-	if plan, err = planStages(f, cfg, chosen, len(top.Order()), begun); err != nil {
+	if plan, err = planStages(f, cfg, chosen, m, begun); err != nil {
 		return nil, exit.UsageError(err)
 	}
 	if cfg.Paced {
@@ -145,12 +134,13 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if f.pinned == flagset.PinnedFalse {
 		check.Pinned = flagset.PinnedFalse
 	}
-	plan.recording = func() (*stress.Config, error) {
+	plan.recording = func(top pin.Topology) (*stress.Config, error) {
 		cfg, _, err := checkcmd.Configure(inv, check, top) // its notes name fallbacks that leave the check sound
 		return cfg, err
 	}
-	plan.caveats = caveats
-	if plan.facts = runFacts(f, cfg, begun); len(plan.facts.Builds) > 1 {
+	limited := m.caveats(f, plan)
+	plan.caveats, notes = slices.Concat(limited, caveats), append(notes, limited...)
+	if plan.facts = runFacts(f, plan, begun); len(plan.facts.Builds) > 1 {
 		mixed := "An older release or another build of xbench took some samples; start a new run."
 		plan.caveats, notes = slices.Insert(plan.caveats, 0, mixed), append(notes, mixed)
 	}
@@ -212,25 +202,18 @@ func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
 		return pacedDuration
 	}
 	further := max(len(cfg.Threads)-2, 0)
-	if cfg.Weight != nil && f.threads == "" { // the counts of fewThreads share the time of three
+	if cfg.Weight != nil && f.threads == "" { // the counts of planCurve share the time of three
 		further = min(further, 1)
 	}
 	return min(usualDuration+time.Duration(further)*threadCountDuration, harness.FullBudget(*cfg)*5/4)
 }
 
 // planStages completes cfg. A run that selects its workloads gets only the check, unless a flag
-// asks for more. The endurance run uses all cpus of the process, whichever -cpus selects.
-func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpus int, begun *result.Run) (*runPlan, error) {
+// asks for more.
+func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, m machine, begun *result.Run) (*runPlan, error) {
 	full := f.workload == "" && f.trace == "" && !f.costs && !cfg.Paced
-	goroutines := f.goroutines
-	if len(begun.Endurance) > 0 { // the release that began the run may have had another default
-		goroutines = begun.Endurance[0].Goroutines
-	}
-	if goroutines == 0 && !flagset.IsSet(f.set, "goroutines") {
-		goroutines = min(max(cpus*goroutinesPerCPU, leastGoroutines), mostGoroutines)
-	}
-	p := &runPlan{variants: chosen, workloads: cfg, check: runCheck}
-	p.endurance = endure.Config{Length: endurance, Goroutines: goroutines, Cap: endure.DefaultCap(goroutines)}
+	p := &runPlan{variants: chosen, workloads: cfg, check: runCheck, machine: m, endurance: m.endurance(f, begun)}
+	goroutines := p.endurance.Goroutines
 	if f.quick {
 		p.check, p.endurance.Length = quickRunCheck, quickEndurance
 	}
@@ -239,9 +222,6 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpu
 	}
 	if flagset.IsSet(f.set, "endure") || !full {
 		p.endurance.Length = f.endure
-	}
-	if f.memoryCap > 0 {
-		p.endurance.Cap = int64(f.memoryCap) << 20
 	}
 	store := f.store && (full || flagset.IsSet(f.set, "store"))
 	p.scorecard = full || store || p.endurance.Length > 0
@@ -264,7 +244,7 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpu
 		return nil, errors.New("-rows applies to the store stage, which this run skips: give -store, or a workload such as tpc-b/rows=5000")
 	}
 	if full && f.threads == "" {
-		cfg.Threads = fewThreads(cfg.Threads, begun.Rows, f.quick)
+		planCurve(cfg, begun, f.quick)
 	}
 	var only []variants.Variant
 	if full {
@@ -278,7 +258,12 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpu
 		}
 	}
 	if store {
-		p.planStore(f)
+		if p.planStore(f); !begunByOlder(begun) {
+			p.addStoreCurve(f.quick)
+		}
+	}
+	if full && !f.quick && f.threads == "" && f.slices == 0 && !flagset.IsSet(f.set, "duration") {
+		p.fitBudgets()
 	}
 	return p, nil
 }

@@ -88,30 +88,29 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 		{8, 1, 256, []int{1, 2, 4, 8}, 208 * time.Second},
 		{16, 1, 512, []int{1, 2, 4, 8, 16}, 208 * time.Second},
 		{16, 2, 512, []int{1, 2, 4, 8, 16}, 208 * time.Second},
-		{64, 1, 2048, []int{1, 2, 4, 8, 64}, 208 * time.Second},
-		{64, 2, 2048, []int{1, 2, 4, 8, 64}, 208 * time.Second},
-		{128, 2, 4096, []int{1, 8, 128}, 208 * time.Second},
-		{192, 1, 6144, []int{1, 192}, 138 * time.Second},
-		{256, 1, 8192, []int{1, 256}, 138 * time.Second},
-		{256, 2, 8192, []int{1, 256}, 138 * time.Second},
+		{12, 2, 384, []int{1, 2, 4, 8, 12}, 208 * time.Second},
+		{64, 2, 2048, []int{1, 2, 4, 16, 64}, 208 * time.Second},
+		{128, 2, 4096, []int{1, 4, 16, 64, 128}, 208 * time.Second},
+		{192, 1, 6144, []int{1, 4, 16, 64, 192}, 208 * time.Second},
+		{255, 1, 8160, []int{1, 4, 16, 64, 255}, 208 * time.Second}, // the store has two large counts
+		{256, 2, 8192, []int{1, 4, 16, 64, 256}, 208 * time.Second},
 	} {
 		t.Run(fmt.Sprintf("cpus=%d/siblings=%d", c.cpus, c.siblings), func(t *testing.T) {
 			top := machineOf(c.cpus, c.siblings)
 			f, _ := newRunFlags(io.Discard)
 			plan := planOn(t, top, f)
-			cfg, final := *plan.workloads, *plan.onStore[finalStage]
-			final.Budget = 1 // it gets what the others leave, but at least its fewest samples
-			final.Variants = cfg.Variants[:4]
-			samples := scheduled(t, final)
+			cfg, samples := *plan.workloads, plan.reserved
+			if need := plan.finalTime(28); plan.reserved < need {
+				t.Errorf("the final has %v, and needs %v for 28 rounds", plan.reserved, need)
+			}
 			for _, stage := range []harness.Config{cfg, *plan.onStore[storeStage], *plan.onStore[clientsStage]} {
 				stage.Variants = cfg.Variants
 				samples += max(scheduled(t, stage), stage.Budget)
 			}
 			announced := plan.expected(&result.Run{})
-			total := announced + max(samples-plan.sampling(), 0)
-			t.Logf("announces %v, and schedules %v", announced, total)
-			if total >= 5*time.Minute {
-				t.Errorf("the run takes %v, want less than five minutes", total)
+			total := samples + time.Duration(len(plan.variants))*(runCheck+endurance)
+			if total >= 280*time.Second || total.Round(time.Second) != announced {
+				t.Errorf("the run takes %v and announces %v; want five minutes with the plots", total, announced)
 			}
 
 			cfg.Budget = plan.sampling()
@@ -147,8 +146,8 @@ func TestFlagsOnABigMachine(t *testing.T) {
 	}{
 		"-threads 1,2,3,64 -goroutines 5": {[]int{1, 2, 3, 64}, 5},
 		"-workload txn":                   {[]int{1, 2, 4, 8, 16, 32, 64}, 2048},
-		"-cpus 0-15":                      {[]int{1, 2, 4, 8, 16}, 2048},
-		"-quick":                          {[]int{1, 8, 64}, 2048},
+		"-cpus 0-15":                      {[]int{1, 2, 4, 8, 16}, 512},
+		"-quick":                          {[]int{1, 2, 4, 16, 64}, 2048},
 	} {
 		f, fs := newRunFlags(io.Discard)
 		if err := fs.Parse(strings.Fields(args)); err != nil {
@@ -363,6 +362,9 @@ func TestRunFactsByFlags(t *testing.T) {
 			t.Fatal(err)
 		}
 		p := planAfter(t, machineOf(2, 1), f, &c.begun)
+		if c.begun.Rows == nil {
+			c.want.Procs = 2
+		}
 		ranks := c.want.OneRule && !c.want.Paced && !c.want.Costs
 		if p.facts.Builds = nil; !reflect.DeepEqual(p.facts, c.want) || p.ranksByStore != ranks {
 			t.Errorf("%q: %+v, want %+v; it ranks by the store: %v", c.args, p.facts, c.want, p.ranksByStore)

@@ -9,7 +9,6 @@ import (
 	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
-	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
@@ -19,10 +18,11 @@ import (
 )
 
 // runFacts adds this build to the facts of a run that has begun. A run without samples gets new ones.
-func runFacts(f *runFlags, cfg *harness.Config, begun *result.Run) result.RunFacts {
+func runFacts(f *runFlags, p *runPlan, begun *result.Run) result.RunFacts {
 	facts := begun.About()
 	if len(begun.Rows) == 0 {
-		facts = result.RunFacts{Paced: cfg.Paced, Costs: f.costs, Reduces: true}
+		facts = result.RunFacts{Paced: p.workloads.Paced, Costs: f.costs, Reduces: true, Procs: p.machine.procs}
+		facts.Thinned = len(p.workloads.Curve) > 0 || f.threads == "" && p.machine.procs < len(p.machine.cpus)
 	}
 	if len(begun.Rows) == 0 || begun.RanksByStore { // the other runs keep the rules of their release
 		facts.Named, facts.OneRule = f.workload != "" || f.trace != "", true

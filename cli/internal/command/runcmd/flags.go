@@ -50,8 +50,8 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs.StringVar(&f.pace, "pace", base.PaceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
 	fs.StringVar(&f.rate, "rate", "", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M); the scorecard's\n"+
 		"\tp99 is that at the lowest rate, or else at 100k")
-	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: up to five from 1 to the number of\n"+
-		"\tCPUs, or three with -quick; for selected workloads every power of two)")
+	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: about five from 1 to the number of\n"+
+		"\tCPUs or the CPU quota; for selected workloads every power of two)")
 	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
 	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget for the samples; exceeded if their minimum takes longer\n\t(default: up to "+usualDuration.String()+", plus "+threadCountDuration.String()+" per -threads entry after the second;\n\twith -quick "+quickFullDuration.String()+", or "+quickDuration.String()+" for selected workloads;\n\twith -costs "+costsDuration.String()+", with both "+quickCostsDuration.String()+", with -pace "+pacedDuration.String()+")")
 	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
@@ -77,7 +77,7 @@ func (f *stageFlags) define(fs *flag.FlagSet) {
 	fs.IntVar(&f.rows, "rows", oltp.DefaultRows, fmt.Sprintf("the store has `N` rows (default: %d; with -quick %d)", oltp.DefaultRows, quickRows))
 	fs.Func("endure", fmt.Sprintf("length of each variant's endurance run, a `DURATION` such as 10m;\n\t0 skips it (default: %v; with -quick %v)", endurance, quickEndurance), f.setEndure)
 	fs.IntVar(&f.goroutines, "goroutines", 0, fmt.Sprintf("the endurance run has `N` goroutines\n\t(default: %d for each CPU, at least %d)", goroutinesPerCPU, leastGoroutines))
-	fs.IntVar(&f.memoryCap, "memory-cap", 0, "stop an endurance run when the live heap has grown by `MIB`\n\t(default: 2 for each goroutine, at least 128)")
+	fs.IntVar(&f.memoryCap, "memory-cap", 0, "stop an endurance run when the live heap has grown by `MIB`\n\t(default: 2 for each goroutine, at least 128, within the memory limit)")
 }
 
 func (f *stageFlags) setEndure(s string) (err error) {

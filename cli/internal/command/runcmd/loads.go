@@ -7,29 +7,10 @@ import (
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
 	"xidlab/harness/result"
-	"xidlab/harness/stats"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
 	"xidlab/variants"
 )
-
-// fewThreads keeps the first, the middle and the last of the ascending thread counts, so that a run
-// with every workload takes less than five minutes. It also keeps those that the run has begun.
-// Where the time allows it, it keeps the smallest counts too, so that there are enough for a scaling fit.
-func fewThreads(threads []int, begun []result.Row, quick bool) []int {
-	most := threads[len(threads)-1]
-	keep := []int{threads[0], most}
-	for _, row := range begun {
-		keep = append(keep, row.Threads)
-	}
-	if most <= mostForScalingFit && !quick {
-		keep = append(keep, threads[:min(len(threads), stats.MinPoints-1)]...)
-	}
-	if most <= mostForThreeCounts {
-		keep = append(keep, threads[(len(threads)-1)/2])
-	}
-	return slices.DeleteFunc(threads, func(n int) bool { return !slices.Contains(keep, n) })
-}
 
 func needsOnlySessions(l workload.Load) bool {
 	kind := workloads.Facts(l).Kind
@@ -79,6 +60,7 @@ func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick
 		}
 	}
 	sessions := workloads.Names(workloads.Entry.ThroughSessions)
+	curves := workloads.Names(workloads.Entry.HasCurve)
 	most, last := slices.Max(cfg.Threads), len(cfg.Loads)-1
 	ranked := cfg.Loads[last].Name() // the trace, or its reduced form
 	reduced := ranked != workloads.BuiltinTrace
@@ -87,6 +69,8 @@ func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick
 	}
 	cfg.Weight = func(load string, threads int) int {
 		switch {
+		case threads < most && len(cfg.Curve) > 0 && slices.Contains(curves, load):
+			return 1 // the other points are read against this one
 		case threads < most:
 			return 0
 		case load == ranked && !quick && reduced:
@@ -99,6 +83,9 @@ func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick
 		return 1
 	}
 	cfg.Wanted = func(variant, load string, threads int) bool {
+		if slices.Contains(cfg.Curve, threads) && !slices.Contains(curves, load) {
+			return false
+		}
 		if reduced && load == ranked {
 			return threads == most
 		}

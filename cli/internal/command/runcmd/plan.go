@@ -7,6 +7,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/endure"
 	"xidlab/harness"
+	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/variants"
@@ -15,15 +16,19 @@ import (
 // A runPlan is what a run does. [configure] makes it from the flags, which nothing reads after that.
 type runPlan struct {
 	variants  []variants.Variant
-	notes     []string                       // what will differ from what a reader expects
-	caveats   []string                       // for the result
-	check     time.Duration                  // for each built-in variant; 0 skips the stage
-	recording func() (*stress.Config, error) // calibrates the clocks for the check
-	endurance endure.Config                  // a Length of 0 skips the stage
+	notes     []string                                   // what will differ from what a reader expects
+	caveats   []string                                   // for the result
+	check     time.Duration                              // for each built-in variant; 0 skips the stage
+	recording func(pin.Topology) (*stress.Config, error) // calibrates the clocks for the check
+	endurance endure.Config                              // a Length of 0 skips the stage
 	workloads *harness.Config
 	onStore   map[string]*harness.Config // by the names of result.StoreStages; a skipped stage has no entry
 	scorecard bool
 	output    runOutput
+	machine   machine
+
+	store, clients, final *harness.Config // these entries of onStore, or nil
+	reserved              time.Duration   // the final gets this time, even if the other stages are late
 
 	ranksByStore bool // see result.Stages
 	facts        result.RunFacts
@@ -56,21 +61,4 @@ func (p *runPlan) toEndure(r *result.Run) []variants.Variant {
 	return slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
 		return p.endurance.Length == 0 || violates(r, v.Name) || slices.ContainsFunc(r.Endurance, func(e result.Endurance) bool { return e.Variant == v.Name })
 	})
-}
-
-// sampling adds up the budgets of the stages that take samples.
-func (p *runPlan) sampling() (d time.Duration) {
-	for _, cfg := range p.onStore {
-		d += cfg.Budget
-	}
-	return d + p.workloads.Budget
-}
-
-// expected adds up the budgets of the stages.
-func (p *runPlan) expected(r *result.Run) time.Duration {
-	d := p.sampling() + time.Duration(len(p.toEndure(r)))*p.endurance.Length
-	for _, v := range p.toCheck(r) {
-		d += p.checkBudget(v)
-	}
-	return max(d.Round(time.Second), time.Second)
 }

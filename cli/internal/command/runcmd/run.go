@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -92,13 +91,10 @@ EXIT CODES
 func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topology, rec *result.Recorder) (err error) {
 	started, cfg, out := time.Now(), plan.workloads, plan.output
 	inv.Note(plan.notes...)
-	defer base.SetProcs(top)()
 	cfg.Clock = inv.Clock()
-	env := result.ReadEnv(top, cfg.Clock)
-	most := slices.Max(cfg.Threads)
-	if quota, err := strconv.ParseFloat(env.Quota, 64); err == nil && quota < float64(most) {
-		fmt.Fprintf(inv.Log, "note: a cgroup limits this process to %v CPUs: with %d threads it will be throttled\n", quota, most)
-	}
+	env := base.EnvOf(top, cfg.Clock)
+	top, leave := inv.Enter(top, plan.machine.cpus, plan.machine.procs)
+	defer leave()
 	if rec == nil {
 		rec, err = result.Create(out.dir, result.Run{
 			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.Args...), Seed: cfg.Seed,

@@ -98,7 +98,7 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	defer show.Clear()
 	show.Stage(fmt.Sprintf("endurance: %s, %v each", format.Plural(len(pending), "variant"), cfg.Length))
 	cfg.Clock, cfg.Heap, cfg.Patience = s.plan.workloads.Clock, endure.LiveHeap, checkcmd.ConformanceTimeout
-	cfg.StallLimit = endure.StallLimit(cfg.Goroutines, len(s.top.Order()))
+	cfg.StallLimit, cfg.CPUTime = endure.StallLimit(cfg.Goroutines, s.plan.machine.procs), endure.ReadCPUTime
 	for i, v := range pending {
 		if err := lifecycle.Ask(v.New, func(m core.Manager) error { return workload.NeedOpen(m, cfg.Goroutines) }); err != nil && !base.OneWriter(v) {
 			s.rec.Skip(result.Skip{Variant: v.Name, Workload: "endurance", Lacks: workload.Lacks(err)})
@@ -131,7 +131,7 @@ func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 			continue
 		}
 		cfg, of := *p.onStore[stage.Name], p.variants
-		if stage.Name != storeStage { // the harness divides that one among its two lists
+		if stage.Name != storeStage { // the harness divides that one among its lists
 			cfg.Into = func(st *result.Stages) *[]result.Row { return stage.Lists(st)[0] }
 		}
 		if stage.Name == finalStage {

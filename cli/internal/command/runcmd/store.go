@@ -26,15 +26,16 @@ const storeStage, clientsStage, finalStage = "store", "clients", "final"
 func (p *runPlan) planStore(f *runFlags) {
 	main, total := p.workloads, p.workloads.Budget
 	store := storeConfig(f, main, p.variants)
-	p.onStore = map[string]*harness.Config{storeStage: store}
+	p.store, p.onStore = store, map[string]*harness.Config{storeStage: store}
 	if p.ranksByStore {
-		p.onStore[clientsStage] = clientsConfig(*store, main.Rates, total/25)
+		p.clients = clientsConfig(*store, main.Rates, total/25)
+		p.onStore[clientsStage] = p.clients
 	}
 	if p.ranksByStore && !f.quick && main.Slices == 0 && p.storeDecides() {
 		store.Budget, store.Weight, store.MinRounds = max(total/4, 1), nil, 0
 		final := *store
 		final.Loads, final.Budget = store.Loads[:len(oltp.Families())], max(total/3, 1)
-		p.onStore[finalStage] = &final
+		p.final, p.onStore[finalStage] = &final, &final
 	}
 	main.Budget = max(total-(p.sampling()-main.Budget), 1)
 }
@@ -42,7 +43,7 @@ func (p *runPlan) planStore(f *runFlags) {
 // storeDecides reports whether the store stage decides the ranking. There must be several variants, all able to run
 // it, and the user must have named no workload of the store.
 func (p *runPlan) storeDecides() bool {
-	lacks := func(m core.Manager) bool { return oltp.Supports(m, slices.Max(p.onStore[storeStage].Threads)) != nil }
+	lacks := func(m core.Manager) bool { return oltp.Supports(m, slices.Max(p.store.Threads)) != nil }
 	return len(p.variants) > 1 && !slices.ContainsFunc(p.workloads.Loads, onStore) &&
 		!slices.ContainsFunc(p.variants, func(v variants.Variant) bool { return lifecycle.Ask(v.New, lacks) })
 }
@@ -65,10 +66,11 @@ func clientsConfig(cfg harness.Config, rates []float64, budget time.Duration) *h
 	return &cfg
 }
 
-// planFinal gives cfg the time that the other samples have left, and returns the finalists.
+// planFinal gives cfg the time that the other samples have left, but at least its reserve.
+// It returns the finalists.
 func (s *stagedRun) planFinal(cfg *harness.Config, left time.Duration) []variants.Variant {
 	finalists := scorecard.Finalists(s.rec.Run())
-	cfg.Budget = min(max(left, 1), cfg.Budget*3/2)
+	cfg.Budget = min(max(left, s.plan.reserved, 1), cfg.Budget*3/2)
 	cfg.MinRounds = stats.Need(scorecard.Confidence(len(finalists)))
 	out := func(v variants.Variant) bool { return !slices.Contains(finalists, v.Name) }
 	return slices.DeleteFunc(slices.Clone(s.plan.variants), out)
@@ -79,7 +81,7 @@ func storeConfig(f *runFlags, main *harness.Config, chosen []variants.Variant) *
 	cfg := &harness.Config{
 		Store: true, Untimed: true, Modes: []harness.Mode{{GC: harness.GCBallast}}, CPUs: main.CPUs, Facts: main.Facts,
 		Threads: slices.Compact(slices.Sorted(slices.Values([]int{slices.Max(main.Threads), manyWorkers}))),
-		Budget:  max(main.Budget/5*2, 1), Slices: main.Slices, Seed: main.Seed,
+		Budget:  max(main.Budget/5*2, 1), Slices: main.Slices, Seed: main.Seed, Variants: main.Variants,
 		MinRounds: 3, // with the weights of addLengths, enough to rank 13 variants
 	}
 	if f.quick {

@@ -1,0 +1,61 @@
+package runcmd
+
+import (
+	"time"
+
+	"xidlab/harness"
+	"xidlab/harness/result"
+	"xidlab/harness/stats"
+)
+
+// The final is planned for so many variants and rounds.
+const usualFinalists, finalRounds = 4, 30
+
+// fitBudgets divides the time of a default run in the order of importance. The final gets its time first, and then
+// the store gets what its fewest samples need. The workloads get as many rounds as fit in the rest.
+func (p *runPlan) fitBudgets() {
+	main, total := p.workloads, p.sampling()
+	if p.final != nil {
+		p.final.Budget = min(p.final.Budget, p.finalTime(finalRounds))
+		p.reserved = p.final.Budget
+	}
+	if p.store != nil {
+		p.store.Budget = max(p.store.Budget, harness.LeastBudget(*p.store))
+	}
+	main.Budget = max(total-(p.sampling()-main.Budget), 1)
+	for n := stats.Need(stats.DefaultConfidence); n > 0 && harness.LeastBudget(*main) > main.Budget; n-- {
+		main.MinRounds = n
+	}
+}
+
+// finalTime returns how long so many rounds of the final are expected to take.
+func (p *runPlan) finalTime(rounds int) time.Duration {
+	cfg := *p.final
+	cfg.Variants, cfg.MinRounds = cfg.Variants[:min(len(cfg.Variants), usualFinalists)], rounds
+	return harness.LeastBudget(cfg)
+}
+
+// sampling adds up the budgets of the stages that take samples.
+func (p *runPlan) sampling() (d time.Duration) {
+	for _, cfg := range p.onStore {
+		d += cfg.Budget
+	}
+	return d + p.workloads.Budget
+}
+
+// expected adds up the times of the stages. A stage exceeds its budget if its fewest samples take longer.
+func (p *runPlan) expected(r *result.Run) time.Duration {
+	d := max(p.workloads.Budget, harness.LeastBudget(*p.workloads))
+	for _, cfg := range p.onStore {
+		if cfg == p.final {
+			d += max(p.reserved, p.finalTime(stats.Need(stats.DefaultConfidence)))
+		} else {
+			d += max(cfg.Budget, harness.LeastBudget(*cfg))
+		}
+	}
+	d = max(d, p.sampling()) + time.Duration(len(p.toEndure(r)))*p.endurance.Length
+	for _, v := range p.toCheck(r) {
+		d += p.checkBudget(v)
+	}
+	return max(d.Round(time.Second), time.Second)
+}

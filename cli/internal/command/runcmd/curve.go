@@ -1,0 +1,71 @@
+package runcmd
+
+import (
+	"slices"
+
+	"xidlab/harness"
+	"xidlab/harness/result"
+	"xidlab/harness/stats"
+	"xidlab/harness/workload"
+	"xidlab/internal/oltp"
+)
+
+// planCurve thins the default thread counts, which are the powers of two and the highest count, to as many as a
+// scaling fit needs. It keeps the powers of four, so no step is over fourfold.
+func planCurve(cfg *harness.Config, begun *result.Run, quick bool) {
+	if begunByOlder(begun) {
+		cfg.Threads = olderThreads(cfg.Threads, begun.Rows, quick)
+		return
+	}
+	for _, spare := range []int{8, 32, 128, 512, 2} { // the step from 1 to 2 shows the first contention, so 2 goes last
+		if len(cfg.Threads) > stats.MinPoints && spare < slices.Max(cfg.Threads) {
+			cfg.Threads = slices.DeleteFunc(cfg.Threads, func(n int) bool { return n == spare })
+		}
+	}
+	if n := len(cfg.Threads); n > 2 {
+		cfg.Curve = slices.Clone(cfg.Threads[1 : n-1])
+	}
+}
+
+// olderThreads returns the counts that release 0.5.0 kept, and those that the run has begun.
+func olderThreads(threads []int, begun []result.Row, quick bool) []int {
+	const mostForFive, mostForThree = 64, 128
+	most := threads[len(threads)-1]
+	keep := []int{threads[0], most}
+	for _, row := range begun {
+		keep = append(keep, row.Threads)
+	}
+	if most <= mostForFive && !quick {
+		keep = append(keep, threads[:min(len(threads), stats.MinPoints-1)]...)
+	}
+	if most <= mostForThree {
+		keep = append(keep, threads[(len(threads)-1)/2])
+	}
+	return slices.DeleteFunc(threads, func(n int) bool { return !slices.Contains(keep, n) })
+}
+
+// addStoreCurve adds the lower ones of three or more thread counts to the store stage. In a quick run, only the first
+// workload gets them. Unless planCurve has saved time for them, they must fit in the stage's budget.
+func (p *runPlan) addStoreCurve(quick bool) {
+	store, threads := *p.store, p.workloads.Threads
+	if len(threads) < 3 {
+		return
+	}
+	store.Curve = slices.DeleteFunc(slices.Clone(threads), func(n int) bool {
+		return n > len(store.CPUs) || slices.Contains(store.Threads, n)
+	})
+	store.Threads = slices.Sorted(slices.Values(slices.Concat(store.Curve, store.Threads)))
+	wanted, loads := store.Wanted, store.Loads[:len(oltp.Families())]
+	if quick {
+		loads = loads[:1]
+	}
+	store.Wanted = func(variant, load string, threads int) bool {
+		if slices.Contains(store.Curve, threads) {
+			return slices.ContainsFunc(loads, func(l workload.Load) bool { return l.Name() == load })
+		}
+		return wanted(variant, load, threads)
+	}
+	if len(p.workloads.Curve) > 0 || harness.LeastBudget(store) <= store.Budget {
+		*p.store = store
+	}
+}

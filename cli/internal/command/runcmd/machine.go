@@ -1,0 +1,138 @@
+package runcmd
+
+import (
+	"fmt"
+	"slices"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/endure"
+	"xidlab/cli/internal/limits"
+	"xidlab/harness"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+)
+
+// memoryPerCap is how many times the memory cap of an endurance run the whole process can need.
+const memoryPerCap = 4
+
+// A machine is what a run uses of the host.
+type machine struct {
+	limits limits.Limits
+	cpus   []int // for all threads, best first
+	fast   []int // those of cpus with the fastest type of core
+	procs  int   // GOMAXPROCS
+}
+
+// begunByOlder reports whether a run has samples of a release that knew no limits and no curves. It keeps that
+// release's plan, because all samples of a case must be taken alike.
+func begunByOlder(r *result.Run) bool { return len(r.Rows) > 0 && r.About().Procs == 0 }
+
+// chooseMachine sets the CPUs and the thread counts of cfg. The default counts fit the quota. A count that the user
+// gives has a CPU for each thread if there are so many, even beyond the quota.
+func chooseMachine(f *runFlags, cfg *harness.Config, top pin.Topology, l limits.Limits, begun *result.Run) (
+	m machine, err error,
+) {
+	if m.cpus, err = base.ChosenCPUs(f.cpus, top); err != nil {
+		return m, err
+	}
+	if m.limits, m.procs = l, l.Threads(len(m.cpus)); begunByOlder(begun) {
+		m.procs = len(m.cpus)
+	}
+	if cfg.Threads, err = base.ChosenThreads(f.threads, m.procs); err != nil {
+		return m, err
+	}
+	if cfg.CPUs = m.cpus; f.costs { // its targets need two threads, whatever the quota
+		measureCosts(f, cfg)
+	}
+	for _, n := range cfg.Threads {
+		if n <= len(m.cpus) || f.pinned == flagset.PinnedTrue || f.pinned == flagset.PinnedBoth {
+			m.procs = max(m.procs, min(n, len(m.cpus)))
+		}
+	}
+	if cfg.CPUs = m.cpus[:m.procs]; begunByOlder(begun) {
+		m.cpus, m.procs = top.Order(), len(top.Order())
+	}
+	m.fast = base.ByCoreType(top, m.cpus)[0]
+	return m, nil
+}
+
+// usualGoroutines is the default for the endurance run without a memory limit.
+func (m machine) usualGoroutines() int {
+	return min(max(m.procs*goroutinesPerCPU, leastGoroutines), mostGoroutines)
+}
+
+// endurance sizes the endurance run. A memory limit first lowers the number of goroutines, because a correct
+// manager then needs less. Only after that does it lower the cap for each goroutine.
+func (m machine) endurance(f *runFlags, begun *result.Run) endure.Config {
+	cfg, room := endure.Config{Length: endurance, Goroutines: m.usualGoroutines()}, m.limits.Memory/memoryPerCap
+	switch {
+	case len(begun.Endurance) > 0: // the release that began the run may have had another default
+		cfg.Goroutines = begun.Endurance[0].Goroutines
+	case flagset.IsSet(f.set, "goroutines"):
+		cfg.Goroutines = f.goroutines
+	case room > 0:
+		cfg.Goroutines = int(min(int64(cfg.Goroutines), max(room/endure.CapPerGoroutine, leastGoroutines)))
+	}
+	switch cfg.Cap = endure.DefaultCap(cfg.Goroutines); {
+	case f.memoryCap > 0:
+		cfg.Cap = int64(f.memoryCap) << 20
+	case room > 0 && room < cfg.Cap:
+		cfg.Cap, cfg.CapLowered = room, true
+	}
+	return cfg
+}
+
+// caveats says how the machine limits the figures of p.
+func (m machine) caveats(f *runFlags, p *runPlan) []string {
+	all := []string{m.quotaCaveat(), m.memoryCaveat(f, p.endurance), m.hybridCaveat(p)}
+	return slices.DeleteFunc(all, func(s string) bool { return s == "" })
+}
+
+func (m machine) quotaCaveat() string {
+	has := "The cgroup has " + m.limits.Quota()
+	switch {
+	case m.limits.Throttles(1):
+		return has + ", so even one thread is throttled; raise the quota."
+	case m.limits.Throttles(m.procs):
+		return fmt.Sprintf("%s, so %d threads are throttled; raise the quota or use fewer threads.", has, m.procs)
+	case m.procs < len(m.cpus):
+		return fmt.Sprintf("%s, so the run uses %d of %d CPUs at a time.", has, m.procs, len(m.cpus))
+	}
+	return ""
+}
+
+func (m machine) memoryCaveat(f *runFlags, e endure.Config) string {
+	has, room := fmt.Sprintf("The cgroup allows %d MiB", m.limits.Memory>>20), m.limits.Memory/memoryPerCap
+	switch {
+	case room == 0 || e.Length == 0:
+	case e.Cap > room:
+		return fmt.Sprintf("%s, so a leak may get the process killed; lower -memory-cap to %d.", has, room>>20)
+	case e.CapLowered || f.goroutines == 0 && e.Goroutines < m.usualGoroutines():
+		return fmt.Sprintf("%s, so the endurance run has %s and a memory cap of %d MiB.",
+			has, format.Plural(e.Goroutines, "goroutine"), e.Cap>>20)
+	}
+	return ""
+}
+
+func (m machine) hybridCaveat(p *runPlan) string {
+	if n := m.limits.FastCPUs; n > 0 {
+		return fmt.Sprintf("Figures with over %s mix fast and slow cores, and others may.", format.Plural(n, "thread"))
+	}
+	alike := slices.IndexFunc(m.cpus, func(id int) bool { return !slices.Contains(m.fast, id) })
+	unpinned := func(mode harness.Mode) bool { return !mode.Pinned }
+	var mixed string
+	switch {
+	case alike < 0:
+		return ""
+	case min(slices.Max(p.workloads.Threads), m.procs) > alike:
+		mixed = "Unpinned figures and those with over " + format.Plural(alike, "thread")
+	case p.scorecard || slices.ContainsFunc(p.workloads.Modes, unpinned):
+		mixed = "Unpinned figures"
+	default:
+		return ""
+	}
+	fast := pin.FormatCPUList(slices.Sorted(slices.Values(m.fast)))
+	return mixed + " mix fast and slow cores; -cpus " + fast + " selects the fast ones."
+}

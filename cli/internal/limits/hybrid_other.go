@@ -1,0 +1,5 @@
+//go:build !darwin
+
+package limits
+
+func fastCPUs() int { return 0 }
