@@ -310,6 +310,33 @@ func TestRefusedReadIsNotCounted(t *testing.T) {
 	}
 }
 
+// A bareProxy wraps no optional interface.
+type bareProxy struct{ core.Manager }
+
+func (p bareProxy) Proxied() (manager, wrapper core.Manager) { return p.Manager, p }
+
+// A worker that has lost its CPU may find its unguarded snapshot too old, also while its calls are recorded.
+func TestRefusedReadBehindAProxy(t *testing.T) {
+	for _, mix := range []*Mix{readMostly(), txnSnapshot(16)} {
+		for _, collapses := range []bool{true, false} {
+			r, err := mix.Start(bareProxy{alwaysTooOld{Full: spectest.New(), collapses: collapses}}, 1, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			func() {
+				defer func() {
+					if p := recover(); (p == nil) != collapses {
+						t.Errorf("%s, collapses %v: panic %v", mix.Name(), collapses, p)
+					}
+				}()
+				for range 64 {
+					r.Worker(0).Step(nil)
+				}
+			}()
+		}
+	}
+}
+
 // poor has no capabilities.
 type poor struct{ core.Manager }
 

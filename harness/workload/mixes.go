@@ -112,17 +112,17 @@ func txnSnapshot(active int) *Mix {
 			}
 			x := c.m.Begin()
 			s := c.m.Snapshot(x)
-			if !s.Includes(x) {
+			if w.contradicts(s, x, true) {
 				w.broken("the snapshot of xid %d does not include its own write", x)
 			}
 			if misses(s, w.latest(0)) {
 				w.broken("a snapshot does not include xid %d, which committed before it", w.latest(0))
 			}
-			if n := uint(len(w.run.idle)); n > 0 && s.Includes(w.run.idle[w.n%n]) {
+			if n := uint(len(w.run.idle)); n > 0 && w.contradicts(s, w.run.idle[w.n%n], false) {
 				w.broken("a snapshot includes xid %d, which is active", w.run.idle[w.n%n])
 			}
 			err := c.m.Commit(x)
-			if err == nil && !s.Includes(x) {
+			if err == nil && w.contradicts(s, x, true) {
 				w.broken("the snapshot of xid %d no longer includes its own write", x)
 			}
 			w.committed(x, err)

@@ -123,9 +123,17 @@ func (w *mixWorker) readFresh(m core.Manager, s *Sampler, n int) (done int) {
 	return done
 }
 
-func (r *mixRun) collapses() bool {
-	c, ok := Capability[core.Collapser](r.m)
-	return ok && c.Collapses()
+// collapses asks the manager behind a proxy, whose wrapper has only the methods that it records.
+func (r *mixRun) collapses() bool { return core.Collapses(unwrapped(r.m)) }
+
+// contradicts reports whether an unguarded snapshot answers other than want. Like [mixWorker.readFresh], it accepts
+// ErrTooOld from a manager that compacts its log.
+func (w *mixWorker) contradicts(snap core.Snapshot, x core.Xid, want bool) bool {
+	got, err := snap.Lookup(x)
+	if err != nil && (!errors.Is(err, core.ErrTooOld) || !w.run.collapses()) {
+		panic(err) // as Includes does
+	}
+	return err == nil && got != want
 }
 
 func readMostly() *Mix {
