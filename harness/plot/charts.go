@@ -3,7 +3,6 @@ package plot
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -28,7 +27,7 @@ func Charts(r *result.Run) []*Chart { return newDrawing(r).charts() }
 // that each keeps its colour and marker across runs.
 func ForPage(r *result.Run, variants []string) []*Chart {
 	d := newDrawing(r)
-	maps.Copy(d.looks, assignLooks(variants))
+	d.looks = assignLooks(variants, variantsOf(r))
 	d.page, d.scalings = true, func() []result.Scaling { return nil }
 	return d.charts()
 }

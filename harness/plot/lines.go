@@ -65,6 +65,9 @@ const (
 	titleGap  = vg.Length(5) // from the data to the title of the panel
 )
 
+// fewLines is the most lines in a panel whose markers have their full size.
+const fewLines = 9
+
 // A plotter draws a panel. It is a gonum Plotter that takes care of the room for the
 // labels and the title: gonum's own titles and labels are no part of what it aligns.
 type plotter struct {
@@ -144,7 +147,7 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 		}
 	}
 	size := radius
-	if len(pn.lines) > len(familiar) {
+	if len(pn.lines) > fewLines {
 		size *= 0.7
 	}
 	for i, l := range pn.lines {

@@ -38,7 +38,7 @@ func TestOverviewShowsTheSummary(t *testing.T) {
 }
 
 func TestTenVariantsShareNoColourOrMarker(t *testing.T) {
-	for known := range len(familiar) + 1 {
+	for known := range 11 {
 		names := append(strings.Fields("a b c d e f g h i j")[known:], familiar[:known]...)
 		colours, markers := map[string]bool{}, map[string]bool{}
 		for _, l := range assignLooks(names) {
@@ -47,6 +47,29 @@ func TestTenVariantsShareNoColourOrMarker(t *testing.T) {
 		if len(colours) != 10 || len(markers) != 10 {
 			t.Errorf("%q: %d colours, %d markers", names, len(colours), len(markers))
 		}
+	}
+}
+
+func TestLookDependsOnTheNameAlone(t *testing.T) {
+	names := append([]string{"mine", "sharded/shards=4", "epoch/padding=false"}, familiar...)
+	together := assignLooks(names)
+	for _, name := range names {
+		if alone := assignLooks([]string{name})[name]; alone.color != together[name].color {
+			t.Errorf("%s has look %d alone, and %d among others", name, alone.index, together[name].index)
+		}
+	}
+	for i := range 30 {
+		names = append(names, fmt.Sprint("mine/size=", i))
+	}
+	crowd, seen := assignLooks(names), map[string]bool{}
+	slices.Reverse(names)
+	for name, l := range assignLooks(names) {
+		if seen[fmt.Sprint(l)] = true; l.color != crowd[name].color {
+			t.Errorf("the colour of %s depends on the order", name)
+		}
+	}
+	if len(seen) != len(names) || crowd["mine"].color != together["mine"].color {
+		t.Errorf("%d variants have %d looks, and mine has look %d", len(names), len(seen), crowd["mine"].index)
 	}
 }
 

@@ -23,12 +23,7 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 	if p == nil {
 		return nil
 	}
-	looks := assignLooks(onPage)
-	for variant, l := range assignLooks(append(onPage[:len(onPage):len(onPage)], p.Variants()...)) {
-		if _, has := looks[variant]; !has {
-			looks[variant] = l
-		}
-	}
+	looks := assignLooks(onPage, p.Variants())
 	for _, curves := range p.Workloads() {
 		name := "predicted million " + curves[0].Unit + "s per second"
 		c := &Chart{

@@ -1,6 +1,8 @@
 package plot
 
 import (
+	"cmp"
+	"hash/crc32"
 	"image/color"
 	"math"
 	"slices"
@@ -36,6 +38,14 @@ var looks = []look{
 	{9, rgb(0x808A38), []vg.Length{5, 1.5}, star(4, math.Pi/4)},
 	{10, rgb(0x3C0096), []vg.Length{14, 2}, polygon(3, math.Pi, 1.25)},
 	{11, rgb(0x5A6969), []vg.Length{3, 5}, star(4, 0)},
+	{12, rgb(0xFF11CC), []vg.Length{6, 2, 1, 2}, star(3, math.Pi/2)},
+	{13, rgb(0x0000FF), []vg.Length{3, 1.5}, star(6, 0)},
+	{14, rgb(0xFF0077), []vg.Length{8, 5}, polygon(5, -math.Pi/2, 1.1)},
+	{15, rgb(0x000044), []vg.Length{1, 1.5}, star(3, -math.Pi/2)},
+	{16, rgb(0x885533), []vg.Length{12, 2, 1, 2}, star(5, -math.Pi/2)},
+	{17, rgb(0x003300), []vg.Length{2, 2, 2, 6}, star(3, 0)},
+	{18, rgb(0x990088), []vg.Length{6, 2, 6, 5}, star(8, 0)},
+	{19, rgb(0x8888EE), []vg.Length{9, 1.5}, star(3, math.Pi)},
 }
 
 // lookOf returns the look of the i'th variant. Beyond the list colours repeat
@@ -47,29 +57,42 @@ func lookOf(i int) look {
 	return l
 }
 
-// familiar are the variants that look the same in the pictures of all runs, also of
-// those that lack some. The looks of others follow, as they come.
-var familiar = []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered", "procarray", "readview", "commitcache", "epoch-tsc"}
+// familiar are the built-in variants. Each has the look with its index in every run.
+var familiar = []string{
+	"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered", "procarray", "readview", "commitcache",
+	"epoch-tsc", "osic", "hekaton",
+}
 
-// assignLooks gives each variant a look. Unfamiliar variants borrow the looks of absent
-// familiar ones before any colour repeats.
-func assignLooks(variants []string) map[string]look {
-	of := map[string]look{}
-	free := slices.Clone(looks[len(familiar):])
-	for i, v := range familiar {
-		if slices.Contains(variants, v) {
-			of[v] = looks[i]
-		} else {
-			free = append(free, looks[i])
+// ownLook returns the index of a variant's look. A hash of an unfamiliar name selects one of the spare looks.
+func ownLook(variant string) int {
+	if i := slices.Index(familiar, variant); i >= 0 {
+		return i
+	}
+	return len(familiar) + int(crc32.ChecksumIEEE([]byte(variant))%uint32(len(looks)-len(familiar)))
+}
+
+// assignLooks gives each variant its own look. If two have the same, the one in the earlier group keeps it, or else
+// the one with the shorter name, so a variant does not lose its look to its own parameters. The other takes a free
+// look. A colour repeats only when all are taken.
+func assignLooks(groups ...[]string) map[string]look {
+	of, taken := map[string]look{}, map[int]bool{}
+	give := func(variant string, i int) {
+		if _, has := of[variant]; !has && (!taken[i] || slices.Contains(familiar, variant)) {
+			of[variant], taken[i] = lookOf(i), true
 		}
 	}
-	for _, v := range variants {
-		switch {
-		case slices.Contains(familiar, v):
-		case len(free) > 0:
-			of[v], free = free[0], free[1:]
-		default:
-			of[v] = lookOf(len(of))
+	for _, group := range groups {
+		group = slices.SortedFunc(slices.Values(group), func(a, b string) int {
+			return cmp.Or(len(a)-len(b), cmp.Compare(a, b))
+		})
+		for _, v := range group {
+			give(v, ownLook(v))
+		}
+		for _, v := range group {
+			for i := range slices.Backward(looks) { // the spare looks come first
+				give(v, i)
+			}
+			give(v, len(of))
 		}
 	}
 	return of

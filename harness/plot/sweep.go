@@ -150,10 +150,11 @@ func (d *drawing) lineLooks(sweeps []scorecard.Sweep) map[string]look {
 			lines = append(lines, line)
 		}
 	}
-	of := assignLooks(lines)
-	if d.page {
-		maps.Copy(of, d.looks) // a page has one legend for all charts
+	if !d.page {
+		return assignLooks(lines)
 	}
+	of := assignLooks(slices.Collect(maps.Keys(d.looks)), lines)
+	maps.Copy(of, d.looks) // a page has one legend for all charts
 	return of
 }
 
