@@ -37,13 +37,15 @@ type Chart struct {
 	xText           func(x float64) string
 	markEvery       int // if not 0, only one point in so many has a marker, counted from a line's end
 	xLog            bool
-	categories      []string // of a dot plot, where x is the index; see dots
-	grouped         bool     // a dot plot in landscape format; see drawGrouped
-	bars            bool     // the landscape format has bars; see drawBars
-	keyed           bool     // the lines converge, so a legend names them instead of labels at their ends
-	total           string   // the category that summarizes the others, or ""
-	verdicts        bool     // lines are verdicts, not variants
-	predicted       bool     // the points are predictions; see plotter.predictions
+	twoGroups       bool       // there are two values of x and no lines, so the markers of each stand side by side
+	categories      []string   // of a dot plot, where x is the index; see dots
+	grouped         bool       // a dot plot in landscape format; see drawGrouped
+	bars            *barLayout // of a landscape format with bars, or nil
+	keyed           bool       // the lines converge, so a legend names them instead of labels at their ends
+	total           string     // the category that summarizes the others, or ""
+	verdicts        bool       // lines are verdicts, not variants
+	predicted       bool       // the points are predictions; see plotter.predictions
+	namedAsLinear   bool       // if [Select] is asked for a scale, only the logarithmic plot gets a suffix
 	panels          []panel
 	columns         int
 	slideDPI        int // or 0 if it is no slide
@@ -109,24 +111,32 @@ func (c *Chart) size() (w, h vg.Length) {
 	if c.slideDPI > 0 {
 		return c.slideSize()
 	}
+	if c.grouped {
+		w, h = c.groupedSize()
+		w = c.widthForCaption(w)
+		return w + 2*margin, 1.15*h + 2*margin + c.textHeight(w)
+	}
+	labelsW, labelsH := c.labelsSize()
 	w = 460
 	if len(c.panels) > 1 {
-		w = 60 + 230*vg.Length(c.columns)
+		w = 60 + max(230, 190+labelsW)*vg.Length(c.columns)
 	}
+	w = c.widthForCaption(w - 2*margin)
+	around, rows := 2*margin+c.textHeight(w), vg.Length(c.rows())
 	switch {
-	case c.grouped:
-		w, h = c.groupedSize()
-		return w + 2*margin, 1.15*h + 2*margin + c.textHeight(w)
 	case c.categories != nil:
 		// The texts, and below each panel's rows its axis, above them its title.
-		h = 2*margin + c.textHeight(w-2*margin) + c.legendHeight(w-2*margin) + vg.Length(c.rows())*(c.dotsHeight()+46)
+		h = around + c.legendHeight(w) + rows*(c.dotsHeight()+46)
 	case len(c.panels) == 1:
-		h = 340
+		h = max(340, 0.6*w)
 	default:
-		h = 110 + 190*vg.Length(c.rows())
+		h = 110 + 190*rows
 	}
-	return w, h
+	return w + 2*margin, max(h, around+rows*(labelsH+aroundData))
 }
+
+// aroundData is the height of a panel's title and of its lower axis.
+const aroundData = vg.Length(60)
 
 // textHeight is how much the title, the subtitle and the caption take.
 func (c *Chart) textHeight(width vg.Length) (h vg.Length) {
@@ -135,9 +145,7 @@ func (c *Chart) textHeight(width vg.Length) (h vg.Length) {
 	}
 	add(c.title, titleSize)
 	add(c.subtitle, subtitleSize)
-	for _, l := range c.caption {
-		add(l, captionSize)
-	}
+	h += vg.Length(len(c.drawnCaption(width))) * words(captionSize, ink, false).FontExtents().Height
 	return h + 15
 }
 
@@ -162,12 +170,8 @@ func (c *Chart) draw(dc draw.Canvas) {
 	above(c.subtitle, subtitleSize, false)
 
 	style := words(captionSize, faint, false)
-	var caption []string
-	for _, l := range c.caption {
-		caption = append(caption, wrap(l, captionSize, dc.Max.X-dc.Min.X)...)
-	}
 	bottom := dc.Min.Y + style.FontExtents().Descent
-	for _, l := range slices.Backward(caption) {
+	for _, l := range slices.Backward(c.drawnCaption(dc.Size().X)) {
 		dc.FillText(style, vg.Point{X: dc.Min.X, Y: bottom}, l)
 		bottom += style.FontExtents().Height
 	}
@@ -281,6 +285,9 @@ func (c *Chart) ranges() (xmin, xmax, ymin, ymax float64) {
 	switch {
 	case c.categories != nil:
 		xmin, xmax = 0, float64(len(c.categories)) // not used: dots have rows
+	case c.twoGroups:
+		pad := math.Pow(xmax/xmin, 0.4)
+		xmin, xmax = xmin/pad, xmax*pad
 	case c.xLog:
 		pad := math.Pow(max(xmax/xmin, 10), 0.07)
 		xmin, xmax = xmin/pad, xmax*pad

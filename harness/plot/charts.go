@@ -22,13 +22,13 @@ import (
 func Charts(r *result.Run) []*Chart { return newDrawing(r).charts() }
 
 // ForPage is like [Charts], but returns a smaller set for an HTML page. The throughput and cost
-// plots show only the headline mode (see [result.ModeRank]) and have no scalability fits. A
+// plots show only the headline mode (see [result.ModeRank]). A
 // throughput plot with many threads has a log scale. variants lists all variants on the page, so
 // that each keeps its colour and marker across runs.
 func ForPage(r *result.Run, variants []string) []*Chart {
 	d := newDrawing(r)
 	d.looks = assignLooks(variants, variantsOf(r))
-	d.page, d.scalings = true, func() []result.Scaling { return nil }
+	d.page = true
 	return d.charts()
 }
 
@@ -62,9 +62,9 @@ type drawing struct {
 	run       *result.Run
 	looks     map[string]look // by variant
 	workloads []workload
-	page      bool                     // see ForPage
-	scalings  func() []result.Scaling  // fitted when first asked for, as that takes its time
-	sweeps    func() []scorecard.Sweep // likewise
+	page      bool                           // see ForPage
+	sweeps    func() []scorecard.Sweep       // found when first asked for, as that takes its time
+	known     map[*result.Row]result.Figures // see figures
 }
 
 // A workload is the rows of one, without those of the reference.
@@ -74,7 +74,7 @@ type workload struct {
 }
 
 func newDrawing(r *result.Run) *drawing {
-	d := &drawing{run: r, looks: assignLooks(variantsOf(r)), scalings: sync.OnceValue(r.Scalings)}
+	d := &drawing{run: r, looks: assignLooks(variantsOf(r)), known: map[*result.Row]result.Figures{}}
 	d.sweeps = sync.OnceValue(func() []scorecard.Sweep { return scorecard.Sweeps(r) })
 	for _, row := range r.Comparable() {
 		at := slices.IndexFunc(d.workloads, func(w workload) bool { return w.name == row.Workload })
@@ -87,9 +87,19 @@ func newDrawing(r *result.Run) *drawing {
 	return d
 }
 
+// figures computes the statistics of a row once for all charts.
+func (d *drawing) figures(row *result.Row) result.Figures {
+	f, ok := d.known[row]
+	if !ok {
+		f = d.run.Figures(row)
+		d.known[row] = f
+	}
+	return f
+}
+
 // variantsOf includes those that have no rows, as after an interruption.
 func variantsOf(r *result.Run) []string {
-	names, more := r.Variants(), r.StoreRun().Variants()
+	names, more := r.Variants(), append(r.StoreRun().Variants(), (&result.Run{Rows: r.Curve}).Variants()...)
 	for _, e := range r.Endurance {
 		more = append(more, e.Variant)
 	}
@@ -137,29 +147,6 @@ func (d *drawing) trace(workload string, rows []*result.Row) *Chart {
 
 // replayed reports whether the rows are of a trace.
 func replayed(rows []*result.Row) bool { return rows[0].About().Kind == result.KindTrace }
-
-func (d *drawing) rates(name, title string, rows []*result.Row) *Chart {
-	c := &Chart{
-		Name:     name,
-		title:    title,
-		subtitle: "million " + unit(rows[0]) + "s per second, all threads together; higher is better",
-		xLabel:   "threads",
-		yLabel:   "million per second",
-		figure:   figure{text: plain, name: "million " + unit(rows[0]) + "s per second", order: 1},
-	}
-	d.fill(c, rows, func(row *result.Row) string { return join(params(row, ""), row.Mode()) },
-		func(row *result.Row, f result.Figures) point {
-			const mega = 1e6
-			return point{x: float64(row.Threads), y: f.Rate.Median / mega, lo: f.Rate.Lo / mega, hi: f.Rate.Hi / mega}
-		})
-	if least, most, _, _ := c.dataRange(); most/least >= 16 {
-		c.xLog = true // so that the small counts are not crowded
-		c.figure.log = d.page
-	}
-	c.ticksAtPoints(func(x float64) string { return strconv.Itoa(int(x)) })
-	d.scaling(c, rows[0].Workload)
-	return c
-}
 
 // cost draws the time per op against the number of active transactions, for the
 // fewest and the most threads, a panel for each of these and mode; nil if that
@@ -226,7 +213,7 @@ func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row)
 	})
 	least, most := 0, 0
 	for _, row := range rows {
-		f := d.run.Figures(row)
+		f := d.figures(row)
 		p := at(row, f)
 		p.hollow = f.Doubtful() || f.NeverTogether()
 		if n := f.NsPerOp.N; least == 0 || n < least {
@@ -235,7 +222,6 @@ func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row)
 		most = max(most, f.NsPerOp.N)
 		l := c.line(condition(row), row.Variant, d.looks[row.Variant])
 		l.points = append(l.points, p)
-		l.workload, l.mode = row.FullName(), row.Mode()
 	}
 	c.arrange()
 	d.caption(c, medianOf(least, most, "samples"))
@@ -253,6 +239,9 @@ func medianOf(least, most int, samples string) string {
 		whiskers = "their range"
 	case least < 6:
 		whiskers += ", or the range with fewer than 6 samples"
+	}
+	if least == 1 {
+		whiskers += ". A single sample has none, and its error is unknown"
 	}
 	return "Median of " + count + " " + samples + "; whiskers: " + whiskers + "."
 }
@@ -353,7 +342,11 @@ func tickRoom(panels int) float64 {
 // machine says where and when the run was made, and that it is partial if so.
 func (d *drawing) machine() string {
 	e := d.run.Env
-	s := fmt.Sprintf("%s, %d CPUs, %s %s, %s, on %s; %s", e.CPU, e.CPUs(), e.OS, e.Kernel, e.Go,
+	cpus := format.Plural(e.CPUs(), "CPU")
+	if 0 < e.GOMAXPROCS && e.GOMAXPROCS < e.CPUs() {
+		cpus += fmt.Sprintf(" (limited to %d)", e.GOMAXPROCS)
+	}
+	s := fmt.Sprintf("%s, %s, %s %s, %s, on %s; %s", e.CPU, cpus, e.OS, e.Kernel, e.Go,
 		d.run.Started.UTC().Format("2006-01-02"), e.Fingerprint())
 	if d.run.Partial {
 		s += "; partial run"

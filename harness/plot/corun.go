@@ -34,7 +34,7 @@ func (d *drawing) corun() []*Chart {
 		if len(shares) == 0 {
 			continue
 		}
-		f := d.run.Figures(row)
+		f := d.figures(row)
 		note := fmt.Sprintf("%d of %d samples under external load", f.Contaminated, len(row.Slices))
 		if f.Apart > 0 {
 			note += fmt.Sprintf(", in %d the threads may not have overlapped", f.Apart)
@@ -45,7 +45,7 @@ func (d *drawing) corun() []*Chart {
 		}
 		c.dot(format.Plural(row.Threads, "thread"), row.FullName(), row.Variant, d.looks[row.Variant], pt)
 	}
-	note := fmt.Sprintf("Median and range of the samples. Below %.0f %% (dashed) external load interfered, unless the threads blocked each other; at 50 %% or less they may not have overlapped.", 100*(1-result.Tolerated))
+	note := fmt.Sprintf("Median and range of the samples. Below %.0f %% external load interfered, unless the threads blocked each other; at 50 %% or less they may not have overlapped.", 100*(1-result.Tolerated))
 	d.caption(c, note)
 	return c.dotted("workload")
 }

@@ -19,9 +19,6 @@ const (
 	panelGap     = vg.Length(14)
 	headLine     = vg.Length(14)
 	headSlant    = math.Pi / 6 // of names that are wider than their columns
-
-	// mostBar limits the scale, so that one huge ratio does not shrink all other bars to nothing.
-	mostBar = 8
 )
 
 // A grid has the measures of the grouped layout.
@@ -58,22 +55,32 @@ func (c *Chart) grid() (g grid) {
 }
 
 func (c *Chart) groupedSize() (w, h vg.Length) {
-	if c.bars {
+	if c.bars != nil {
 		return c.barsSize()
 	}
 	g := c.grid()
 	return g.width, g.head + cellHeight*vg.Length(len(c.categories))
 }
 
-// barLimit returns the ratio whose bar fills half a cell.
-func (c *Chart) barLimit() float64 {
-	_, _, lo, hi := c.dataRange()
-	return min(max(math.Ceil(max(hi, 1/lo)), 2), mostBar)
+// cellScale returns the place of a value in a cell, and the place where the bars start. Both are shares of the
+// cell's width. The scale covers all values, so no bar is cut.
+func (c *Chart) cellScale() (share func(y float64) float64, start float64) {
+	_, _, least, most := c.ranges()
+	share = func(y float64) float64 { return math.Log(max(y, least)/least) / math.Log(most/least) }
+	if rules := c.figure.rules; len(rules) == 1 && rules[0].at == 1 { // ratios, not amounts
+		_, _, least, most = c.dataRange()
+		least, most = min(least, 0.5), max(most, 2)
+		return share, share(1)
+	}
+	if !c.figure.log {
+		share = func(y float64) float64 { return y / most }
+	}
+	return share, 0
 }
 
 // drawGrouped draws all panels. in is nil for a file.
 func (c *Chart) drawGrouped(dc draw.Canvas, in *inline) {
-	if c.bars {
+	if c.bars != nil {
 		c.drawBars(dc, in)
 		return
 	}
@@ -118,22 +125,10 @@ func (pn plotter) column(dc draw.Canvas, l line, slanted bool) {
 	}
 	dc.FillText(name, vg.Point{X: middle, Y: dc.Max.Y + 3}, l.name)
 
-	limit, height := c.barLimit(), dc.Size().Y/vg.Length(len(c.categories))
-	toX := func(ratio float64) vg.Length {
-		return middle + (dc.Size().X/2-2)*vg.Length(min(max(math.Log(ratio)/math.Log(limit), -1), 1))
-	}
-	start := middle
-	if len(c.figure.rules) == 0 { // amounts, not ratios
-		_, _, least, most := c.ranges()
-		start = dc.Min.X + 2
-		toX = func(y float64) vg.Length {
-			share := y / most
-			if c.figure.log {
-				share = math.Log(max(y, least)/least) / math.Log(most/least)
-			}
-			return start + (dc.Size().X-4)*vg.Length(share)
-		}
-	}
+	share, origin := c.cellScale()
+	across := func(share float64) vg.Length { return dc.Min.X + 2 + (dc.Size().X-4)*vg.Length(share) }
+	toX := func(y float64) vg.Length { return across(share(y)) }
+	start, height := across(origin), dc.Size().Y/vg.Length(len(c.categories))
 	toY := func(pt point) vg.Length { return dc.Max.Y - height*vg.Length(pt.x+0.5) - 5 }
 	// Each kind of stroke has its own loop, because a page merges consecutive paths of one style.
 	for _, pt := range l.points {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"html"
 	"image/color"
+	"math"
 	"regexp"
 	"strings"
 
@@ -60,6 +61,8 @@ func (c *Chart) inlinePanel(id string, p panel) (string, error) {
 	} else if c.keyed {
 		h += c.legendHeight(w - 4)
 	}
+	_, labels := c.labelsSize()
+	h = max(h, vg.Length(math.Ceil(float64(labels+aroundData))))
 	title := c.title
 	if p.title != "" && len(c.panels) > 1 {
 		title += " (" + p.title + ")"
@@ -76,7 +79,7 @@ func (c *Chart) inlinePanel(id string, p panel) (string, error) {
 }
 
 func (c *Chart) inlineSVG(id, title, desc string, w, h vg.Length, paint func(draw.Canvas, *inline)) (string, error) {
-	in := &inline{id: id, height: h, expressions: map[string]string{}}
+	in := &inline{id: id, height: h, expressions: map[string]string{}, standIns: map[string]color.RGBA{}}
 	for _, r := range light().roles {
 		in.expressions[hex(r.color)] = "var(--" + r.name + ")"
 	}
@@ -98,7 +101,8 @@ func (c *Chart) inlineSVG(id, title, desc string, w, h vg.Length, paint func(dra
 type inline struct {
 	id          string
 	height      vg.Length
-	expressions map[string]string // by colour, as the canvas writes it
+	expressions map[string]string     // by colour, as the canvas writes it
+	standIns    map[string]color.RGBA // by expression
 	marks       []string
 }
 
@@ -115,16 +119,12 @@ func (in *inline) pens(l line) pens {
 }
 
 func (in *inline) standIn(expression string) color.RGBA {
-	for n := uint32(0x010001); ; n++ {
-		c := rgb(n)
-		switch in.expressions[hex(c)] {
-		case "":
-			in.expressions[hex(c)] = expression
-			return c
-		case expression:
-			return c
-		}
+	c, ok := in.standIns[expression]
+	if !ok {
+		c = rgb(0x010001 + uint32(len(in.standIns))) // far below the colour of any role
+		in.standIns[expression], in.expressions[hex(c)] = c, expression
 	}
+	return c
 }
 
 // mark remembers a point, for its tooltip. A nil in remembers nothing.

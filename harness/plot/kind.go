@@ -27,6 +27,7 @@ func Kinds() []Kind {
 		{"corun", "CPU share of the threads, which reveals external load", (*drawing).corun},
 		{"costs", "costs as multiples of their performance targets, from a run with -costs", (*drawing).costs},
 		{"overview", "speed-up of every variant over the baseline on every workload", (*drawing).overview},
+		{"scaling", "throughput in the store against workers; the main plot on four CPUs or more", (*drawing).scaling},
 		{"store", "speed-up on each workload of the store stage", (*drawing).store},
 		{"length", "speed-up in the store against the operations in a transaction", (*drawing).length},
 		{"sweep", "throughput and speed-up against a parameter, such as sweep-shards", (*drawing).sweep},
@@ -57,6 +58,11 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 	}
 	used := map[string]bool{}
 	for _, c := range charts {
+		scaled := slices.Contains(names, c.Name+"-log") || slices.Contains(names, c.Name+"-linear")
+		if scaled && c.namedAsLinear { // the spread of the data must not change the name of a file
+			linear := *c
+			linear.figure.log, c = false, &linear
+		}
 		wanted, scale := false, "-linear"
 		if c.figure.log {
 			scale = "-log"

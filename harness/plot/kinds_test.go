@@ -54,7 +54,7 @@ func TestEveryKindIsDrawn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	charts := slices.Concat(richCharts(), staged)
+	charts := slices.Concat(richCharts(), staged, only(machines()[12], "scaling"))
 	for _, k := range Kinds() {
 		if !slices.ContainsFunc(charts, func(c *Chart) bool { return c.Kind == k.Name }) {
 			t.Errorf("no picture of %s", k.Name)
@@ -184,39 +184,6 @@ func TestCosts(t *testing.T) {
 	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Workload == "guard" })
 	if charts := newDrawing(r).costs(); len(charts) > 0 {
 		t.Error("costs of a run that did not measure them all")
-	}
-}
-
-// TestScaling: with enough numbers of threads there is a curve, otherwise a word.
-func TestScaling(t *testing.T) {
-	r := richRun()
-	c := only(richCharts(), "throughput-short-transactions")[0]
-	curves := 0
-	for _, s := range r.Scalings() {
-		if s.Workload != "short-transactions" || s.Fit == nil {
-			continue
-		}
-		l, _ := c.measured(s.Workload, s.Variant, s.Mode)
-		if l == nil || l.curve == nil {
-			t.Fatalf("no curve of %s, %s", s.Variant, s.Mode)
-		}
-		curves++
-		if got, want := l.curve(3), s.Fit.At(3)/1e6; got != want {
-			t.Errorf("%s is at %v, want %v", s.Variant, got, want)
-		}
-		if !strings.Contains(c.caption[0], s.String()) {
-			t.Errorf("no %q in %q", s, c.caption[0])
-		}
-	}
-	if curves == 0 {
-		t.Error("no curve in the sample")
-	}
-	few := sampleRun(1, 2)
-	if c := Charts(few)[0]; !strings.Contains(c.caption[0], "needs 5 thread counts") || c.panels[0].lines[0].curve != nil {
-		t.Errorf("with two numbers of threads: %q", c.caption[0])
-	}
-	if c := Charts(sampleRun(1))[0]; strings.Contains(c.caption[0], "Scalability") {
-		t.Errorf("with one number of threads: %q", c.caption[0])
 	}
 }
 

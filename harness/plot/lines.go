@@ -15,9 +15,6 @@ type line struct {
 	remark string // follows the name in its label
 	look   look
 	points []point // ascending by x
-
-	workload, mode string                  // of its rows, where these are the same for all
-	curve          func(x float64) float64 // that fits the points; may be nil
 }
 
 // A point is a figure, its interval, and whether it is in doubt.
@@ -128,17 +125,14 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 	for i, l := range pn.lines {
 		pens := pn.pens(l)
 		var path []vg.Point
-		for _, pt := range l.points {
-			path = append(path, at(i, pt))
-			if pt.apart {
-				path = nil
+		for k, pt := range l.points {
+			if path = append(path, at(i, pt)); !pt.apart && k < len(l.points)-1 {
+				continue
 			}
-		}
-		if len(path) > 1 {
-			c.StrokeLines(draw.LineStyle{Color: pens.series, Width: vg.Points(1.6), Dashes: l.look.dashes}, path)
-		}
-		if l.curve != nil {
-			c.StrokeLines(draw.LineStyle{Color: pens.series, Width: vg.Points(0.6)}, pn.smooth(l, toX, toY))
+			if len(path) > 1 {
+				c.StrokeLines(draw.LineStyle{Color: pens.series, Width: vg.Points(1.6), Dashes: l.look.dashes}, path)
+			}
+			path = nil
 		}
 		for _, pt := range l.points {
 			if pt.hi > pt.lo {
@@ -164,20 +158,12 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 	}
 }
 
-// smooth returns the path of the line's curve.
-func (pn plotter) smooth(l line, toX, toY func(float64) vg.Length) (path []vg.Point) {
-	const steps = 40
-	first, last := l.points[0].x, l.points[len(l.points)-1].x
-	for i := range steps + 1 {
-		x := first + (last-first)*float64(i)/steps
-		path = append(path, vg.Point{X: toX(x), Y: toY(l.curve(x))})
-	}
-	return path
-}
-
 // dodge shifts the i'th line aside, by less than a marker, so that whiskers at
-// the same place do not merge. Lines without any stay where they are.
+// the same place do not merge. Lines without any stay where they are. Two groups have room for more.
 func (pn plotter) dodge(i int) vg.Length {
+	if n := vg.Length(len(pn.lines)); pn.chart.twoGroups {
+		return min(8, 54/n) * (vg.Length(i) - (n-1)/2)
+	}
 	for _, l := range pn.lines {
 		if slices.ContainsFunc(l.points, func(pt point) bool { return pt.hi > pt.lo }) {
 			return min(3, 10/vg.Length(len(pn.lines))) * (vg.Length(i) - vg.Length(len(pn.lines)-1)/2)
@@ -194,6 +180,21 @@ func whisker(c draw.Canvas, p pens, x, lo, hi vg.Length) {
 	c.StrokeLine2(style, x-cap, hi, x+cap, hi)
 }
 
+// labelSpacing is the least distance of two labels, as a multiple of their height.
+const labelSpacing = 1.05
+
+// labelsSize returns the room that the labels at the ends of a panel's lines need.
+func (c *Chart) labelsSize() (w, h vg.Length) {
+	if c.categories != nil || c.keyed {
+		return 0, 0
+	}
+	style := words(labelSize, ink, false)
+	for _, l := range firstLines(c.panels) {
+		w, h = max(w, style.Width(l.name+l.remark)), h+labelSpacing*style.FontExtents().Height
+	}
+	return w, 1.3 * h // so that most labels can stay beside their lines
+}
+
 // label writes the names in a column right of the data, each as near to the end
 // of its line as the others allow, and joins a name to a line's end that is not
 // beside it.
@@ -208,7 +209,7 @@ func (pn plotter) label(c draw.Canvas, at func(i int, pt point) vg.Point) {
 	}
 	style := words(labelSize, ink, false)
 	height := float64(style.FontExtents().Height)
-	ys := spread(wish, height*1.05, float64(c.Min.Y)+height/2, float64(c.Max.Y)-height/2)
+	ys := spread(wish, height*labelSpacing, float64(c.Min.Y)+height/2, float64(c.Max.Y)-height/2)
 	style.YAlign = draw.YCenter
 	raise := style.FontExtents().Descent * 0.6 // the middle of small letters, not of the line
 	x := c.Max.X + labelGap

@@ -109,12 +109,12 @@ func (d *drawing) collected() []*Chart {
 			continue
 		}
 		for _, o := range named[off.Name()] {
-			y := d.run.Figures(row).NsPerOp.Median / d.run.Figures(o).NsPerOp.Median
+			y := d.figures(row).NsPerOp.Median / d.figures(o).NsPerOp.Median
 			c.dot(join(format.Plural(row.Threads, "thread"), row.Mode()), row.FullName(), row.Variant, d.looks[row.Variant],
 				single(y, d.doubtful(row) || d.doubtful(o), ""))
 		}
 	}
-	note := "Ratio of the medians."
+	note := "Ratio of the medians. Bars start at 1, and have a log scale."
 	d.caption(c, note)
 	return c.dotted("workload")
 }

@@ -58,6 +58,7 @@ var wanting = map[string]string{
 	"corun":      "measure it with xbench run -workload txn -threads 2",
 	"costs":      "measure them with xbench run -costs",
 	"overview":   "measure two variants or more with xbench run -workload txn",
+	"scaling":    "measure it with xbench run, on four CPUs or more",
 	"store":      "measure two variants or more with xbench run -store",
 	"length":     "measure two variants or more with xbench run -workload ycsb-a/ops=1,ycsb-a/ops=16",
 	"sweep":      "measure several values of a parameter, as with xbench run -duration 20s ",

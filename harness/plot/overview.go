@@ -29,9 +29,12 @@ func (d *drawing) store() []*Chart {
 	for _, p := range s.Panels {
 		centreMeans(p)
 	}
-	charts := d.speedupsOf(s, note)
+	charts := d.speedupsOf(s, "throughput ratio", note)
 	for _, c := range charts {
-		c.Name, c.title = "store", c.title+" in the store"
+		c.Name, c.title, c.bars = "store", c.title+" in the store", smallBars
+		if c.caption[0] += " The dashed line marks 1×."; c.logBars() {
+			c.caption[0] += " Bars start there, and have a log scale."
+		}
 	}
 	return charts
 }
@@ -67,16 +70,18 @@ func centreMeans(p summary.Panel) {
 }
 
 // overview draws the speed-ups of package summary. It needs two variants.
-func (d *drawing) overview() []*Chart { return d.speedupsOf(summary.New(d.run), "") }
+func (d *drawing) overview() []*Chart {
+	return d.speedupsOf(summary.New(d.run), "throughput ratio, log scale", " Bars start at 1×.")
+}
 
-func (d *drawing) speedupsOf(s *summary.Summary, note string) []*Chart {
+func (d *drawing) speedupsOf(s *summary.Summary, subtitle, note string) []*Chart {
 	if s == nil {
 		return nil
 	}
 	c := &Chart{
 		Name:     "overview",
 		title:    "Speed-up over " + s.Baseline,
-		subtitle: "throughput ratio, log scale; higher is better (" + s.Mode + ")",
+		subtitle: subtitle + "; higher is better (" + s.Mode + ")",
 		yLabel:   "speed-up over " + s.Baseline,
 		grouped:  true,
 		figure:   speedups(s.Baseline),
@@ -111,6 +116,6 @@ func (d *drawing) speedupsOf(s *summary.Summary, note string) []*Chart {
 			omitted += fmt.Sprintf(" With %s, the mean covers the %d workloads that every variant ran.", format.Plural(p.Threads, "thread"), p.Common)
 		}
 	}
-	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+" Bars start at 1×, and are cut off at "+plain(c.barLimit())+"× faster or slower."+omitted+note)
+	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+note+omitted)
 	return c.dotted("workload")
 }

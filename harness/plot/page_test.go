@@ -210,9 +210,6 @@ func TestHide(t *testing.T) {
 					want["path series"]++ // the line
 					want["path label"]++  // its leader
 				}
-				if l.curve != nil {
-					want["path series"]++
-				}
 				for _, pt := range l.points {
 					want["path series"]++ // the outline of the marker
 					if pt.hollow {

@@ -30,11 +30,17 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 			Name: KindPredicted + "-" + fileName(curves[0].Workload), Kind: KindPredicted, Workload: curves[0].Workload,
 			title:    curves[0].Workload + ": predicted throughput",
 			subtitle: "PREDICTED, not measured: million " + curves[0].Unit + "s per second; higher is better",
-			caption:  []string{strings.Join(append(p.Gaps(curves[0].Workload), "Hatching marks the error band."), " "), p.Describe() + " " + strings.Join(f.PredictionCaveats(), " ")},
-			xLabel:   "cores", yLabel: "predicted million per second", xLog: true,
+			caption: []string{
+				"Hatching marks the error band.", strings.Join(f.PredictionCaveats(), " ") + " " + p.Describe(),
+			},
+			xLabel: "cores", yLabel: "predicted million per second", xLog: true,
 			xText:     func(x float64) string { return strconv.Itoa(int(x)) },
 			figure:    figure{text: plain, name: name, log: true, fixed: true, order: 1},
 			predicted: true, columns: 1, panels: []panel{{}},
+		}
+		c.subtitle += " (simulated " + p.Machine.Name + ")"
+		if gaps := p.Gaps(curves[0].Workload); len(gaps) > 0 { // a reader must not miss why a curve ends early
+			c.subtitle += ". " + strings.TrimSuffix(strings.Join(gaps, " "), ".")
 		}
 		for _, curve := range curves {
 			l := line{name: curve.Variant, remark: p.Remark(curve), look: looks[curve.Variant]}

@@ -16,7 +16,7 @@ import (
 func richRun() *result.Run {
 	r := sampleRun(1, 2, 3, 4, 6)
 	r.Env.GOMAXPROCS, r.Env.Online, r.Env.Allowed = 8, "0-7", "0-7"
-	// Fitting curves takes its time: fewer will do.
+	// Drawing panels takes its time: fewer will do.
 	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool {
 		active, ok := row.Param("active")
 		return ok && (!row.Pinned || active != "0" && active != "16")

@@ -1,63 +1,113 @@
 package plot
 
 import (
-	"fmt"
-	"strings"
+	"slices"
+	"strconv"
 
-	"xidlab/harness/stats"
-	"xidlab/internal/format"
+	"xidlab/harness/result"
+	"xidlab/internal/scorecard"
 )
 
-// scaling adds the curves of the Universal Scalability Law to a chart of throughput
-// against threads, and says in its caption what they are, or that there are none and
-// why.
-func (d *drawing) scaling(c *Chart, workload string) {
-	few := false
-	var fits, unfit []string
-	for _, s := range d.scalings() {
-		if base, _, _ := strings.Cut(s.Workload, "/"); base != workload {
-			continue
-		}
-		l, panel := c.measured(s.Workload, s.Variant, s.Mode)
-		if l == nil {
-			continue
-		}
-		of := s.Variant
-		if panel != "" && len(c.panels) > 1 {
-			of += " (" + panel + ")"
-		}
-		switch {
-		case s.Fit != nil:
-			const mega = 1e6
-			l.curve = func(threads float64) float64 { return s.Fit.At(threads) / mega }
-			fits = append(fits, of+" "+s.String())
-		case len(s.Threads) < stats.MinPoints:
-			few = true
-		default:
-			unfit = append(unfit, of)
-		}
+const (
+	widestStep = 4  // the highest ratio of two thread counts that a line joins
+	wideSpread = 20 // the ratio of two throughputs at which the lower one is illegible on a linear axis
+	mostPanels = 8  // of a throughput plot with several modes
+)
+
+// scaling draws the store's throughput against its workers, with a panel for each workload. Like the scorecard, it
+// leaves out the variants that violated the contract.
+func (d *drawing) scaling() []*Chart {
+	var failed []string
+	for _, v := range scorecard.Violations(d.run) {
+		failed = append(failed, v.Variant)
 	}
-	if len(fits) > 0 {
-		c.caption[0] += " Thin lines: Universal Scalability Law fit: " + strings.Join(fits, "; ") + "."
+	store := newDrawing(scorecard.StoreCurve(d.run.Without(failed)))
+	store.looks, store.run.Partial = d.looks, d.run.Partial
+	rows := store.rows()
+	if len(most(rows)) == len(rows) { // one count makes no curve
+		return nil
 	}
-	if len(unfit) > 0 {
-		c.caption[0] += " The Universal Scalability Law does not fit " + format.List(unfit, "and") + "."
+	c := store.overThreads(workers, rows, func(row *result.Row) string {
+		return join(row.Workload, params(row, ""), row.Mode())
+	})
+	c.Name, c.title = "scaling", "Scaling in the store"
+	c.caption[0] += " The curves show trends; the scorecard says which differences are significant."
+	return []*Chart{c}
+}
+
+// rates draws one workload, with a panel for each mode and parameters. If these are too many, it draws one mode.
+func (d *drawing) rates(name, title string, rows []*result.Row) *Chart {
+	condition := func(row *result.Row) string { return join(params(row, ""), row.Mode()) }
+	panels, shown := map[string]bool{}, rows
+	for _, row := range rows {
+		panels[condition(row)] = true
 	}
-	if few {
-		c.caption[0] += fmt.Sprintf(" A Universal Scalability Law fit needs %d thread counts.", stats.MinPoints)
+	if len(panels) > mostPanels && !d.page {
+		shown, _ = d.inOneMode(rows)
+	}
+	c := d.overThreads("threads", shown, condition)
+	c.Name, c.title = name, title
+	if len(shown) < len(rows) {
+		c.caption[0] += " xbench plot -mode draws the other modes."
+	}
+	return c
+}
+
+// overThreads returns an unnamed chart of throughput. Its axis calls the threads by the noun.
+func (d *drawing) overThreads(noun string, rows []*result.Row, condition func(*result.Row) string) *Chart {
+	counted := "million " + unit(rows[0]) + "s per second"
+	c := &Chart{
+		subtitle: counted + ", all " + noun + " together; higher is better",
+		xLabel:   noun,
+		yLabel:   "million per second",
+		figure:   figure{text: plain, name: counted, order: 1},
+	}
+	d.fill(c, rows, condition, func(row *result.Row, f result.Figures) point {
+		const mega = 1e6
+		return point{x: float64(row.Threads), y: f.Rate.Median / mega, lo: f.Rate.Lo / mega, hi: f.Rate.Hi / mega}
+	})
+	few, many, _, _ := c.dataRange()
+	c.xLog = many/few > widestStep // so that the small counts are not crowded
+	c.figure.log = d.page && many/few >= 16
+	c.logIfSpread(int(many))
+	c.ticksAtPoints(func(x float64) string { return strconv.Itoa(int(x)) })
+	c.labelLastTick()
+	c.breakLines()
+	return c
+}
+
+// logIfSpread chooses a log scale if contention among four threads or more has spread the variants widely.
+func (c *Chart) logIfSpread(threads int) {
+	if _, _, low, high := c.dataRange(); !c.figure.log && threads >= 4 && low > 0 && high/low >= wideSpread {
+		c.figure.log, c.figure.fixed, c.namedAsLinear = true, false, true
 	}
 }
 
-// measured returns the line of the rows of that workload, variant and mode, and the
-// title of its panel; nil if there is none.
-func (c *Chart) measured(workload, variant, mode string) (l *line, panel string) {
-	for i := range c.panels {
-		for j := range c.panels[i].lines {
-			l := &c.panels[i].lines[j]
-			if l.name == variant && l.workload == workload && l.mode == mode {
-				return l, c.panels[i].title
+// labelLastTick labels the highest count, if need be in place of the label before it.
+func (c *Chart) labelLastTick() {
+	for i, tick := range slices.Backward(c.xTicks) {
+		if last := &c.xTicks[len(c.xTicks)-1]; tick.Label != "" {
+			c.xTicks[i].Label = ""
+			last.Label = c.xText(last.Value)
+			return
+		}
+	}
+}
+
+// breakLines leaves a gap between distant thread counts, where a line could hide a peak.
+func (c *Chart) breakLines() {
+	broken := false
+	for _, p := range c.panels {
+		for _, l := range p.lines {
+			for i, next := range l.points[1:] {
+				if next.x > widestStep*l.points[i].x {
+					l.points[i].apart, broken = true, true
+				}
 			}
 		}
 	}
-	return nil, ""
+	if broken {
+		c.twoGroups = len(c.xTicks) == 2
+		c.caption[0] += " No line joins counts that are more than fourfold apart."
+	}
 }

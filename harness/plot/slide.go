@@ -35,7 +35,8 @@ func (c *Chart) fitsSlide() bool {
 	w, h := c.slideSize()
 	w, h = w-2*margin, h-2*margin
 	needW, needH := c.leastSize(w)
-	return needW <= w && needH <= h && needH+c.textHeight(w) <= h // measuring the text takes longest
+	return needW <= w && needH <= h && // measuring the text takes longest
+		(w >= widestCaption || c.captionFits(w)) && needH+c.textHeight(w) <= h
 }
 
 // leastSize returns the room that the panels and a legend of the given width need.

@@ -38,14 +38,14 @@ var looks = []look{
 	{9, rgb(0x808A38), []vg.Length{5, 1.5}, star(4, math.Pi/4)},
 	{10, rgb(0x3C0096), []vg.Length{14, 2}, polygon(3, math.Pi, 1.25)},
 	{11, rgb(0x5A6969), []vg.Length{3, 5}, star(4, 0)},
-	{12, rgb(0xFF11CC), []vg.Length{6, 2, 1, 2}, star(3, math.Pi/2)},
-	{13, rgb(0x0000FF), []vg.Length{3, 1.5}, star(6, 0)},
-	{14, rgb(0xFF0077), []vg.Length{8, 5}, polygon(5, -math.Pi/2, 1.1)},
-	{15, rgb(0x000044), []vg.Length{1, 1.5}, star(3, -math.Pi/2)},
-	{16, rgb(0x885533), []vg.Length{12, 2, 1, 2}, star(5, -math.Pi/2)},
-	{17, rgb(0x003300), []vg.Length{2, 2, 2, 6}, star(3, 0)},
-	{18, rgb(0x990088), []vg.Length{6, 2, 6, 5}, star(8, 0)},
-	{19, rgb(0x8888EE), []vg.Length{9, 1.5}, star(3, math.Pi)},
+	{12, rgb(0xF800C0), []vg.Length{6, 2, 1, 2}, star(3, math.Pi/2)},
+	{13, rgb(0x0000F8), []vg.Length{3, 1.5}, star(6, 0)},
+	{14, rgb(0xF00070), []vg.Length{8, 5}, polygon(5, -math.Pi/2, 1.1)},
+	{15, rgb(0x684018), []vg.Length{1, 1.5}, star(3, -math.Pi/2)},
+	{16, rgb(0xF81038), []vg.Length{12, 2, 1, 2}, star(5, -math.Pi/2)},
+	{17, rgb(0x007000), []vg.Length{2, 2, 2, 6}, star(3, 0)},
+	{18, rgb(0x6888F8), []vg.Length{6, 2, 6, 5}, star(8, 0)},
+	{19, rgb(0x901088), []vg.Length{9, 1.5}, star(3, math.Pi)},
 }
 
 // lookOf returns the look of the i'th variant. Beyond the list colours repeat

@@ -110,9 +110,10 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string,
 	at func(scorecard.Point) (point, int)) []*Chart {
 	x, looks := newValueAxis(sweeps), d.lineLooks(sweeps)
 	var counts []int
-	level := ""
+	level, threads := "", 0
 	for _, w := range sweeps {
 		title := sweepTitle(w, sweeps)
+		threads = max(threads, min(w.Row.Threads, d.run.Env.GOMAXPROCS))
 		for _, p := range w.Points {
 			pt, n := at(p)
 			if n == 0 {
@@ -134,6 +135,7 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string,
 	}
 	c.xLabel, c.xLog, c.keyed = cmp.Or(sweeps[0].About, sweeps[0].Key), x.log, true
 	c.arrange()
+	c.logIfSpread(threads)
 	c.ticksAtPoints(func(place float64) string { return x.values[slices.Index(x.places, place)] })
 	d.caption(c, medianOf(slices.Min(counts), slices.Max(counts), samples)+conflicts(sweeps)+level+x.note)
 	return []*Chart{c}

@@ -99,7 +99,7 @@ func (c *Chart) dotted(rows string) []*Chart {
 
 // doubtful reports whether the figures of the row are drawn hollow.
 func (d *drawing) doubtful(row *result.Row) bool {
-	f := d.run.Figures(row)
+	f := d.figures(row)
 	return f.Doubtful() || f.NeverTogether()
 }
 

@@ -118,7 +118,7 @@ func (c *Chart) extremes(p panel) string {
 // where says at which x.
 func (c *Chart) where(x float64) string {
 	switch t := c.xText(x); {
-	case (c.xLabel == "threads" || c.xLabel == "cores") && t == "1":
+	case (c.xLabel == "threads" || c.xLabel == "cores" || c.Kind == "scaling") && t == "1":
 		return "1 " + strings.TrimSuffix(c.xLabel, "s")
 	case c.Kind == "sweep":
 		return c.xLabel + " = " + t

@@ -189,7 +189,7 @@ func (f *plotFlags) drawOne(inv *base.Invocation, files []string, runs []*result
 	c, legible := all[0][0], true
 	// The command lines that a release accepts keep their layout, with all modes.
 	if f.extension() == ".pdf" || strings.HasPrefix(flagset.Split(f.kinds)[0], "sweep") || f.selects() {
-		c, legible = inHeadlineMode(runs[0], c).Slide()
+		c, legible = f.inHeadlineMode(runs[0], c).Slide()
 	} else {
 		inv.Note("for a 16:9 slide, add -mode " + headlineMode)
 	}
@@ -204,9 +204,9 @@ func (f *plotFlags) drawOne(inv *base.Invocation, files []string, runs []*result
 }
 
 // inHeadlineMode redraws c from the headline mode of r. A plot that needs another mode stays as it is.
-func inHeadlineMode(r *result.Run, c *plot.Chart) *plot.Chart {
+func (f *plotFlags) inHeadlineMode(r *result.Run, c *plot.Chart) *plot.Chart {
 	r, _ = onlyMode(r, headlineMode) // every run has it
-	if charts, _ := plot.Select(plot.Charts(r), c.Name); len(charts) == 1 {
+	if charts, _ := plot.Select(plot.Charts(r), flagset.Split(f.kinds)...); len(charts) == 1 {
 		return charts[0]
 	}
 	return c

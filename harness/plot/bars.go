@@ -1,0 +1,107 @@
+package plot
+
+import (
+	"math"
+
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"xidlab/harness/summary"
+)
+
+// The bar layout has a row for each variant, a column for each category, and the panels below each other. All bars
+// share a scale. A barLayout has its measures.
+type barLayout struct {
+	width, row, text vg.Length
+	value            vg.Length // room for the number after a bar
+}
+
+var (
+	largeBars = &barLayout{width: 680, row: 24, text: 13, value: 56} // for one panel on a slide
+	smallBars = &barLayout{width: groupedWidth, row: 14, text: 10, value: 42}
+)
+
+// logBars reports whether the bars start at 1 on a log scale. They start at 0 on a linear scale as long as that
+// leaves the bar of 1 legible. The scorecard's figure is always linear, or its losers would have the longest bars.
+func (c *Chart) logBars() bool {
+	_, _, _, most := c.dataRange()
+	return c.figure.log && most > 10
+}
+
+func (c *Chart) barsSize() (w, h vg.Length) {
+	column := 2 * c.bars.value
+	for _, name := range c.categories {
+		column = max(column, words(c.bars.text, ink, true).Width(name)+c.bars.text)
+	}
+	return max(c.bars.width, c.barLabelsWidth()+column*vg.Length(len(c.categories))), c.bars.row * c.barRows()
+}
+
+// barRows counts the rows, with the head of each panel and an empty row between two panels.
+func (c *Chart) barRows() vg.Length { return vg.Length(len(c.panels)*(len(c.panels[0].lines)+2) - 1) }
+
+func (c *Chart) barLabelsWidth() (w vg.Length) {
+	for _, p := range c.panels {
+		w = max(w, words(c.bars.text, ink, true).Width(p.title))
+		for _, l := range p.lines {
+			w = max(w, words(c.bars.text, ink, false).Width(barLabel(l)))
+		}
+	}
+	return w + c.bars.text
+}
+
+func barLabel(l line) string {
+	if len(l.points) > 0 && l.points[0].note != "" {
+		return l.name + " (" + l.points[0].note + ")"
+	}
+	return l.name
+}
+
+func (c *Chart) drawBars(dc draw.Canvas, in *inline) {
+	row := dc.Size().Y / c.barRows()
+	for _, p := range c.panels {
+		dc.Min.Y = dc.Max.Y - row*vg.Length(len(p.lines)+1)
+		plotter{c, p, in}.bars(dc, row)
+		dc.Max.Y = dc.Min.Y - row
+	}
+}
+
+// bars draws one panel with rows of the given height.
+func (pn plotter) bars(dc draw.Canvas, row vg.Length) {
+	c := pn.chart
+	style, head := words(c.bars.text, ink, false), words(c.bars.text, ink, true)
+	style.YAlign, head.YAlign = draw.YCenter, draw.YCenter
+	left := dc.Min.X + c.barLabelsWidth()
+	_, _, least, most := c.dataRange()
+	start, share := 0.0, func(y float64) float64 { return y / most }
+	if c.logBars() {
+		start, share = 1, func(y float64) float64 { return math.Log(y/least) / math.Log(most/least) }
+	}
+	column := (dc.Max.X - left) / vg.Length(len(c.categories))
+	toX := func(category, value float64) vg.Length {
+		return left + column*vg.Length(category) + (column-c.bars.value)*vg.Length(share(value))
+	}
+	dc.FillText(head, vg.Point{X: dc.Min.X, Y: dc.Max.Y - row/3}, pn.title)
+	for i, name := range c.categories {
+		dc.FillText(head, vg.Point{X: left + column*vg.Length(i), Y: dc.Max.Y - row/3}, name)
+		dc.StrokeLine2(ruleStyle, toX(float64(i), 1), dc.Min.Y, toX(float64(i), 1), dc.Max.Y-row)
+	}
+	for i, l := range pn.lines {
+		pens, y := pn.pens(l), dc.Max.Y-row*(vg.Length(i)+1.5)
+		style.Color = pens.label
+		dc.FillText(style, vg.Point{X: dc.Min.X, Y: y + 2}, barLabel(l))
+		for _, pt := range l.points {
+			from, to := toX(pt.x, min(start, pt.y)), toX(pt.x, max(start, pt.y))
+			dc.StrokeLine2(draw.LineStyle{Color: pens.series, Width: 0.65 * row}, from, y, to, y)
+			if pt.hollow && to-from > 3 {
+				dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 0.65*row - 3}, from+1.5, y, to-1.5, y)
+			}
+			dc.StrokeLine2(draw.LineStyle{Color: pens.label, Width: 1.2}, toX(pt.x, pt.lo), y, toX(pt.x, pt.hi), y)
+			if !pt.hollow { // legible on a dark bar
+				lo, hi := max(from, toX(pt.x, pt.lo)), min(to, toX(pt.x, pt.hi))
+				dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 1.2}, lo, y, hi, y)
+			}
+			dc.FillText(style, vg.Point{X: toX(pt.x, max(pt.hi, 1)) + 4, Y: y + 2}, summary.Factor(pt.y)+"×")
+			pn.in.mark(vg.Point{X: toX(pt.x, pt.y), Y: y}, c, pn.panel, l, pt)
+		}
+	}
+}
