@@ -69,7 +69,7 @@ func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) 
 			return drawing{}, nil
 		}
 		overview := f == r.Overview && (r.Scorecard == nil || level < noTooltips)
-		alternatives := overview || f == r.Slide || !folded && level == fullDetail
+		alternatives := overview || f == r.Slide || f == r.Curve || !folded && level == fullDetail
 		d, ok := drawn[f]
 		if !ok {
 			var err error

@@ -32,6 +32,11 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 		fmt.Fprintf(b, "\n- %s", escaped(t))
 	}
 	b.WriteString("\n")
+	if r.Curve != nil {
+		b.WriteString("\n")
+		writeFigure(b, r.Curve)
+		b.WriteString("\n" + escaped(literal(strings.Join(r.Curve.Caption(), " "))) + "\n")
+	}
 	if r.Scorecard != nil {
 		b.WriteString("\n")
 		writeTable(b, r.Scorecard)

@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"xidlab/harness/evidence"
@@ -54,6 +55,7 @@ func New(files []File, o Options) (*Report, error) {
 		Asked: "A comparison of MVCC snapshot managers by throughput, latency, memory and correctness.",
 	}
 	m.recommend(r, o.Only)
+	r.Curve = m.curve(r.Excluded)
 	r.Sections = []*Section{m.throughput(), m.active(), m.latency(), m.memory(), m.against(), m.tradeOffs(), m.correct()}
 	if plots := m.parameters(); plots != nil {
 		r.Sections = slices.Insert(r.Sections, 0, plots)
@@ -158,5 +160,8 @@ func (m *model) subtitle() string {
 	}
 	e := f.origin().Env
 	parts := []string{format.Plural(len(m.variants), "variant"), e.CPU + ", " + format.Plural(e.CPUs(), "CPU"), moment(f.origin().Started)}
+	if 0 < e.GOMAXPROCS && e.GOMAXPROCS < e.CPUs() {
+		parts[1] += " (limited to " + strconv.Itoa(e.GOMAXPROCS) + ")"
+	}
 	return strings.Join(parts, " · ")
 }

@@ -20,10 +20,12 @@ type Report struct {
 	// Overview is then also in a section. Either may be nil.
 	Scorecard *Table
 	Slide     *Figure
-	Excluded  []string // the variants that failed a correctness check
-	Sections  []*Section
-	Variants  []string          // in the order of the legend
-	Colours   map[string]string // the variants' colours, as CSS values
+	// Curve is the scaling curve that follows the recommendation, or nil. Slide or Overview then follows the caveats.
+	Curve    *Figure
+	Excluded []string // the variants that failed a correctness check
+	Sections []*Section
+	Variants []string          // in the order of the legend
+	Colours  map[string]string // the variants' colours, as CSS values
 }
 
 // A Text is a string with Markdown markup for `code` and **emphasis**.

@@ -2,7 +2,7 @@
 // its title and caption.
 "use strict";
 const FONT = "Liberation Sans,Arial,Helvetica,sans-serif";
-const MARGIN = 12, MIN_WIDTH = 460, PNG_WIDTH = 2400;
+const MARGIN = 12, MIN_WIDTH = 460, CAPTION_LINES = 4, PNG_WIDTH = 2400;
 
 function element(name, attributes) {
   const e = document.createElementNS("http://www.w3.org/2000/svg", name);
@@ -36,7 +36,10 @@ function compose(figure) {
   const view = figure.querySelector(".scale :checked")?.value ?? "own";
   const panels = [...figure.querySelectorAll(`.${view} svg`)], box = panels[0].viewBox.baseVal;
   const columns = panels.length == 4 ? 2 : Math.min(panels.length, 3);
-  const width = Math.max(columns * box.width, MIN_WIDTH), zoom = width / columns / box.width;
+  const caption = [...figure.querySelectorAll(".method")].map(p => p.textContent).join(" ");
+  let width = Math.max(columns * box.width, MIN_WIDTH);
+  while (wrap(caption, `normal 8px ${FONT}`, width).length > CAPTION_LINES) width += 40;
+  const zoom = width / columns / box.width;
   const svg = element("svg", {"font-family": FONT, width: width + 2 * MARGIN});
   svg.append(element("rect", {width: "100%", height: "100%", fill: "#fff"}));
   let y = MARGIN / 2;
@@ -57,7 +60,7 @@ function compose(figure) {
   });
   theme.checked = true;
   y += Math.ceil(panels.length / columns) * box.height * zoom;
-  for (const p of figure.querySelectorAll(".method")) write(p.textContent, 8, "normal");
+  write(caption, 8, "normal");
   const height = Math.ceil(y + MARGIN);
   svg.setAttribute("height", height);
   svg.setAttribute("viewBox", `0 0 ${width + 2 * MARGIN} ${height}`);

@@ -22,8 +22,8 @@ func (m *model) measuredSection(id, title, command string, intro Text, blocks ..
 
 func (m *model) throughput() *Section {
 	return m.measuredSection("throughput", "Throughput against threads", "xbench run",
-		"`xbench plot` adds the other pinning and Go GC modes, and scalability fits.",
-		m.figures("throughput", "trace"))
+		"`xbench plot` adds the other pinning and Go GC modes.",
+		m.figures("throughput", "trace"), fits(m.runs...))
 }
 
 func (m *model) active() *Section {

@@ -39,6 +39,9 @@ func (m *model) store() *Section {
 		about += " The caption of the first plot says which figures are from the final."
 	}
 	s := m.measuredSection("store", "In a store", "xbench run", about, m.figures("store", "length"))
+	if len(m.runs) > 0 {
+		s.add(fits(scorecard.StoreCurve(m.runs[0].Without(m.failed())))...)
+	}
 	stores := &model{variants: m.variants}
 	for _, r := range m.runs {
 		store := scorecard.StoreCases(r)

@@ -47,7 +47,8 @@ func coversStages(newer, old *result.Run) bool {
 			return false
 		}
 	}
-	return len(newer.Store) >= len(old.Store) && len(newer.Lengths) >= len(old.Lengths) && len(newer.Checks) >= len(old.Checks)
+	return len(newer.Store) >= len(old.Store) && len(newer.Lengths) >= len(old.Lengths) &&
+		len(newer.Curve) >= len(old.Curve) && len(newer.Checks) >= len(old.Checks)
 }
 
 // otherObjections names growth and stalls that only other runs of the same code have shown.

@@ -9,6 +9,7 @@ import (
 	"image/png"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,7 +23,7 @@ import (
 	"xidlab/internal/test/scorecardtest"
 )
 
-// TestFirstScreen: the recommendation, the whole overview and the caveats are legible
+// TestFirstScreen: the recommendation, the whole overview or curve, and the caveats are legible
 // without scrolling, with five variants and with ten.
 func TestFirstScreen(t *testing.T) {
 	const offScreen = `() => [".recommendation", "#answer .own svg", ".caveats"].filter(s => {
@@ -30,17 +31,31 @@ func TestFirstScreen(t *testing.T) {
 		return !r.height || r.top < 0 || r.left < 0 || r.bottom > innerHeight || r.right > innerWidth })`
 	const tiny = `() => [...document.querySelectorAll("#answer .own text")].filter(e => e.getBoundingClientRect().height < 11).map(e => e.textContent)`
 	x := open(t, 1280, 800)
-	check := func(points int) {
+	check := func(plot string, points int) {
 		x.none("outside the first viewport", offScreen)
 		x.none("too small", tiny)
-		if n := eval[int](x, `document.querySelectorAll("#answer .own .pt").length`); n != points {
-			t.Errorf("the overview has %d points, want %d", n, points)
+		if n := eval[int](x, `document.querySelectorAll("`+plot+` .own .pt").length`); n != points {
+			t.Errorf("%s has %d points, want %d", plot, n, points)
 		}
 	}
-	check(2 * 13 * 4) // panels, workloads with their mean, variants without the baseline
+	check("#answer", 2*13*4) // panels, workloads with their mean, variants without the baseline
 
 	x.show("large", sample.Large())
-	check(2 * 14 * 9)
+	check(".curve", 10*10) // thread counts, variants
+	if n := eval[int](x, `document.querySelectorAll("#answer>figure .own .pt").length`); n != 2*14*9 {
+		t.Errorf("the overview below the curve has %d points", n)
+	}
+}
+
+func TestSavedCurveHasAShortCaption(t *testing.T) {
+	x := open(t, 1280, 800)
+	run := scorecardtest.Machine(64)
+	run.Curve = slices.DeleteFunc(run.Curve, func(row result.Row) bool { return row.Workload != "ycsb-a" })
+	x.show("curve", run)
+	svg := string(x.download("scaling.svg"))
+	if n := strings.Count(svg, `font-size="8"`); n == 0 || n > 4 || !strings.Contains(svg, run.Env.Fingerprint()) {
+		t.Errorf("the caption has %d lines, or lacks the machine", n)
+	}
 }
 
 // TestScorecardFirst: with ten variants, the scorecard and its plot need no scrolling on a full HD

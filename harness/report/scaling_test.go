@@ -1,0 +1,69 @@
+package report
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+	"xidlab/internal/test/scorecardtest"
+)
+
+// machine returns a synthetic default run with four variants.
+func machine(cpus int) *result.Run {
+	r := scorecardtest.Machine(cpus)
+	return r.Without(r.Variants()[4:])
+}
+
+func TestCurveFollowsTheVerdict(t *testing.T) {
+	old, ends := machine(4), machine(4)
+	old.Curve, ends.Curve = nil, nil
+	ends.Rows = slices.DeleteFunc(ends.Rows, func(row result.Row) bool { return row.Workload == "txn" })
+	saved := regexp.MustCompile(`data-file="([^"]*)\.svg"`)
+	for run, want := range map[*result.Run]string{
+		machine(1): "[scorecard]", machine(12): "[scaling scorecard]", machine(64): "[scaling scorecard]",
+		machine(192): "[scaling scorecard]", old: "[throughput-txn scorecard]", ends: "[scorecard]",
+	} {
+		r := of(t, run)
+		r.Sections = nil // they are slow to draw
+		var page, md strings.Builder
+		if err := WriteHTML(&page, r); err != nil {
+			t.Fatal(err)
+		}
+		var plots []string
+		for _, m := range saved.FindAllStringSubmatch(page.String(), -1) {
+			plots = append(plots, m[1])
+		}
+		if fmt.Sprint(plots) != want {
+			t.Errorf("%d CPUs: the report opens with %v, want %s", run.Env.CPUs(), plots, want)
+		}
+		err := WriteMarkdown(&md, r)
+		if err != nil || r.Curve != nil && !strings.Contains(md.String(), r.Curve.Chart.Title()) {
+			t.Errorf("%d CPUs: the Markdown lacks the curve (%v)", run.Env.CPUs(), err)
+		}
+	}
+}
+
+func TestFitsAreInTables(t *testing.T) {
+	for cpus, peak := range map[int]string{4: "", 12: "over 12", 64: "43"} {
+		var got, want []Text
+		for _, s := range of(t, machine(cpus)).Sections {
+			for _, b := range s.Blocks {
+				if table, ok := b.(*Table); ok && table.Fold == "Scalability fits" {
+					epoch := slices.IndexFunc(table.Columns, func(c Column) bool { return c.Variant == "epoch" })
+					for _, row := range table.Rows {
+						got = append(got, row.Cells[epoch].Text)
+					}
+				}
+			}
+		}
+		if peak != "" { // four counts are too few
+			want = slices.Repeat([]Text{"0.06", "0.0005", Text(peak)}, 4) // for the store's workloads and txn
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%d CPUs: epoch has %q, want %q", cpus, got, want)
+		}
+	}
+}
