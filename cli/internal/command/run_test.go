@@ -21,7 +21,8 @@ func TestRunEndsInAnAnswer(t *testing.T) {
 	dir := t.TempDir()
 	out, log := succeed(t, brief(dir, "-threads", "1,2", "-slices", "1", "-variant", "rwmutex,epoch")...)
 	contains(t, out, "SPEED-UP over rwmutex", "geometric mean of 11", workloads.BuiltinTrace, "Limits:")
-	if n := strings.Count(log+out, "\n"); n > 60-len([]string{"plots", "report"}) || !strings.HasPrefix(log, "Expected duration: ") {
+	if n := strings.Count(log+out, "\n"); n > 60-len([]string{"plots", "open", "report"}) ||
+		!strings.HasPrefix(log, "Expected duration: ") {
 		t.Errorf("%d lines:\n%s%s", n, log, out)
 	}
 
@@ -32,6 +33,7 @@ func TestRunEndsInAnAnswer(t *testing.T) {
 	_, page, _ := strings.Cut(out, "\nreport   ")
 	contains(t, testfile.Read(t, strings.TrimSpace(page)), "<svg", "</html>")
 	contains(t, out, "Speed-up over rwmutex", "1 THREAD")
+	contains(t, out, "\nopen     "+strings.TrimSuffix(page, ".html\n")+"-overview.svg\n")
 	contains(t, log, "left out of the report", damaged)
 	if _, err := os.Stat(base.PlotBase(first) + ".html"); err == nil {
 		t.Error("-plots=false wrote a report")

@@ -91,15 +91,33 @@ func savedEvidence(inv *base.Invocation, dir string) (files []report.File) {
 
 // writeDrawings writes the plots and the report, and returns the lines that name them.
 func writeDrawings(page *report.Report, r *result.Run, stem string) (paths string, err error) {
-	plots, plotErr := plot.Write(plot.Charts(r), stem)
+	charts := plot.Charts(r)
+	plots, plotErr := plot.Write(charts, stem)
 	if len(plots) > 0 {
 		paths = pathLine("plots    "+stem+"-*.svg", " ", fmt.Sprintf("and .png, %d files", len(plots)))
+		if path := stem + "-" + mainPlot(page, charts).Name + ".svg"; slices.Contains(plots, path) {
+			paths += "open     " + path + "\n"
+		}
 	}
 	err = base.WriteFile(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) })
 	if err == nil {
 		paths += "report   " + stem + ".html\n"
 	}
 	return paths, cmp.Or(err, plotErr)
+}
+
+// mainPlot returns the plot to open first. It is the one that opens the report, except that a sweep says more than
+// the overview. charts must not be empty.
+func mainPlot(page *report.Report, charts []*plot.Chart) *plot.Chart {
+	if f := cmp.Or(page.Curve, page.Slide); f != nil {
+		return f.Chart
+	}
+	for _, kind := range []string{"sweep", "overview"} {
+		if found, err := plot.Select(charts, kind); err == nil {
+			return found[0]
+		}
+	}
+	return charts[0]
 }
 
 // printRun prints what the plan asks for. The summary comes last, so it stays on the screen.
