@@ -45,7 +45,9 @@ func (d *drawing) corun() []*Chart {
 		}
 		c.dot(format.Plural(row.Threads, "thread"), row.FullName(), row.Variant, d.looks[row.Variant], pt)
 	}
-	note := fmt.Sprintf("Median and range of the samples. Below %.0f %% external load interfered, unless the threads blocked each other; at 50 %% or less they may not have overlapped.", 100*(1-result.Tolerated))
+	note := fmt.Sprintf("Median and range of the samples. Below %.0f %% external load interfered, "+
+		"unless the threads blocked each other; at 50 %% or less they may not have overlapped.",
+		100*(1-result.Tolerated))
 	d.caption(c, note)
 	return c.dotted("workload")
 }

@@ -1,11 +1,13 @@
 package report
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"xidlab/harness/evidence"
+	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
 )
 
@@ -67,7 +69,11 @@ func TestOlderChecksCountForOtherVariants(t *testing.T) {
 }
 
 func TestFolderOfMachines(t *testing.T) {
-	if files, err := Folder("../../results/paper"); err != nil || len(files) == 0 {
+	dir, run := t.TempDir(), sample.Run(sample.Work{Workload: "txn", Threads: 1, Times: three})
+	if _, err := result.Create(dir, *run); err != nil { // it makes a folder for the machine
+		t.Fatal(err)
+	}
+	if files, err := Folder(dir); err != nil || len(files) != 1 || filepath.Dir(files[0].Path) == dir {
 		t.Errorf("%d files: %v", len(files), err)
 	}
 }
