@@ -28,17 +28,17 @@ func (c *Chart) captionFits(width vg.Length) bool {
 	return len(wrapCaption(width, strings.Join(c.caption, " "))) <= captionLines
 }
 
-// drawnCaption returns the lines of the caption. Each paragraph starts a line if there is room. A caption that must
-// be cut starts with the machine and the caveats, so that it keeps them.
+// drawnCaption returns the lines of the caption. Each paragraph and each caveat starts a line if there is room. A
+// caption that must be cut starts with the machine and the caveats, so that it keeps them.
 func (c *Chart) drawnCaption(width vg.Length) []string {
-	for _, paragraphs := range [][]string{c.caption, {strings.Join(c.caption, " ")}} {
+	method, apart := c.caption[0], strings.Join(c.caption, "\n")
+	for _, caveat := range c.caveats {
+		method, apart = strings.Replace(method, " "+caveat, "", 1), strings.Replace(apart, " "+caveat, "\n"+caveat, 1)
+	}
+	for _, paragraphs := range [][]string{strings.Split(apart, "\n"), c.caption, {strings.Join(c.caption, " ")}} {
 		if lines := wrapCaption(width, paragraphs...); len(lines) <= captionLines {
 			return lines
 		}
-	}
-	method := c.caption[0]
-	for _, caveat := range c.caveats {
-		method = strings.Replace(method, " "+caveat, "", 1)
 	}
 	lines := wrapCaption(width, strings.Join(slices.Concat(c.caption[1:], c.caveats, []string{method}), " "))
 	if len(lines) <= captionLines {

@@ -179,6 +179,18 @@ func TestOverlongCaptionKeepsItsWarnings(t *testing.T) {
 	}
 }
 
+func TestWarningHasItsOwnLine(t *testing.T) {
+	for _, coRun := range []float64{1, 0.4} { // the second adds a warning about hollow markers
+		r := runOf(t, "epoch-tsc-logical txn 2 1")
+		r.Rows[0].Slices[0].Contamination.CoRun = coRun
+		r.Designs = result.Designs{{Variant: "epoch-tsc-logical", Fallback: "the counters drift"}}
+		lines := only(Charts(r), "corun")[0].drawnCaption(groupedWidth)
+		if !slices.Contains(lines, r.Designs.Notes(r.Variants())[0]) {
+			t.Errorf("the caption is %q", lines)
+		}
+	}
+}
+
 func TestNameOfAScaleDoesNotDependOnTheData(t *testing.T) {
 	const name = "throughput-txn"
 	for cpus, charts := range machines() {
