@@ -8,10 +8,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 )
 
 // Write replaces the file atomically: it writes, syncs and renames a temporary file in the same
-// folder. After an error the file is unchanged.
+// folder. After an error the file is unchanged. Windows cannot replace an open file, so there Write
+// waits up to two seconds for a reader to close it.
 func Write(path string, data []byte) error {
 	return WriteFunc(path, func(w io.Writer) error {
 		_, err := w.Write(data)
@@ -49,7 +51,7 @@ func WriteFunc(path string, write func(w io.Writer) error) (err error) {
 	if err = errors.Join(err, f.Close()); err != nil {
 		return err
 	}
-	if err = os.Rename(f.Name(), path); err != nil {
+	if err = rename(f.Name(), path, time.Sleep); err != nil {
 		return err
 	}
 	return syncDir(dir)
