@@ -134,11 +134,11 @@ func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 	return c, nil
 }
 
-// Runs compares two runs, case by case. The error wraps [ErrMachines] if their fingerprints differ and
+// Runs compares two runs, case by case. The error wraps [ErrMachines] if their machines differ and
 // o does not permit that.
 func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 	c := newComparison(a, b, o)
-	if c.A.Machine != c.B.Machine {
+	if a.Env.Differences(b.Env) != nil {
 		if !o.Across {
 			return nil, fmt.Errorf("%w: %s", ErrMachines, difference(a.Env, b.Env))
 		}

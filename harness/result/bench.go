@@ -119,7 +119,7 @@ func (r *Run) benchConfig() []benchfmt.Config {
 	for _, c := range [][2]string{
 		{"goos", e.OS},
 		{"goarch", e.Arch},
-		{"cpu", e.CPU},
+		{"cpu", e.identifyingCPU()}, // benchstat compares only files that agree in these lines
 		{"fingerprint", e.Fingerprint()},
 		{"cpus", e.Allowed},
 		{"kernel", e.Kernel},

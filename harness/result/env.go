@@ -3,6 +3,7 @@ package result
 import (
 	"cmp"
 	"crypto/sha256"
+	"embed"
 	"encoding/hex"
 	"fmt"
 	"io/fs"
@@ -46,7 +47,13 @@ const unknown = "unknown"
 // ReadEnv describes this machine. It never fails; values that it cannot determine are marked as
 // unknown (see [Env]).
 func ReadEnv(top pin.Topology, clock pin.Clock) Env {
-	return readEnv(os.DirFS("/"), top, clock)
+	if runtime.GOOS == "linux" || runtime.GOOS == "android" {
+		return readEnv(os.DirFS("/"), top, clock)
+	}
+	var empty embed.FS // /proc and /sys describe the machine only on Linux
+	e := readEnv(empty, top, clock)
+	e.CPU = cmp.Or(strings.TrimSpace(processorName()), unknown)
+	return e
 }
 
 func readEnv(root fs.FS, top pin.Topology, clock pin.Clock) Env {
@@ -83,8 +90,9 @@ func readEnv(root fs.FS, top pin.Topology, clock pin.Clock) Env {
 
 // Fingerprint identifies the machine by a few readable words and a hash of all fields. It is a
 // valid folder name. Absolute times and rates are comparable only between runs with the same
-// fingerprint.
+// fingerprint. On macOS and Windows it leaves out the processor, which older files do not name.
 func (e Env) Fingerprint() string {
+	e.CPU = e.identifyingCPU()
 	h := sha256.New()
 	for _, field := range []string{
 		e.OS, e.Arch, e.CPU, e.Online, e.Allowed, e.SMT, strconv.Itoa(e.Nodes), e.Caches, e.Governor, e.Turbo,
@@ -95,9 +103,22 @@ func (e Env) Fingerprint() string {
 	return slug(e.CPU) + "-" + strconv.Itoa(e.CPUs()) + "cpu-" + hex.EncodeToString(h.Sum(nil))[:10]
 }
 
+// identifyingCPU returns the processor as every release records it on this machine. Older releases read only
+// /proc, so they know neither the processor nor the kernel on macOS and Windows. Under Wine they know both.
+func (e Env) identifyingCPU() string {
+	if (e.OS == "darwin" || e.OS == "windows") && e.Kernel == unknown {
+		return unknown
+	}
+	return e.CPU
+}
+
 // Differences lists the fields in which two machines differ, in field order, such as "governor:
-// performance, powersave". It returns nil if and only if their fingerprints are equal.
+// performance, powersave". It returns nil if and only if their fingerprints are equal and they
+// do not name different processors.
 func (e Env) Differences(other Env) (list []string) {
+	if e.CPU == unknown || other.CPU == unknown {
+		e.CPU, other.CPU = e.identifyingCPU(), other.identifyingCPU()
+	}
 	a, b := reflect.ValueOf(e), reflect.ValueOf(other)
 	for i := range a.NumField() {
 		if x, y := a.Field(i).Interface(), b.Field(i).Interface(); x != y {

@@ -3,6 +3,7 @@ package result
 import (
 	"reflect"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -126,6 +127,45 @@ func TestFingerprint(t *testing.T) {
 		}
 		if !safe.MatchString(e.Fingerprint()) {
 			t.Errorf("with an odd %s the fingerprint is %s", name, e.Fingerprint())
+		}
+	}
+}
+
+func TestProcessorOffLinux(t *testing.T) {
+	if runtime.GOOS != "darwin" && runtime.GOOS != "windows" {
+		t.Skip("only macOS and Windows name the processor outside /proc")
+	}
+	e, old := ReadEnv(pin.Topology{}, fakeClock{}), readEnv(machine(), pin.Topology{}, fakeClock{})
+	if e.CPU == unknown || e.Fingerprint() != old.Fingerprint() {
+		t.Errorf("got %+v\nwant a processor, and otherwise %+v", e, old)
+	}
+}
+
+// Older files from macOS and Windows do not name the processor.
+func TestUnnamedProcessor(t *testing.T) {
+	for _, c := range []struct {
+		os, kernel string
+		same       bool
+	}{
+		{"darwin", unknown, true},
+		{"windows", unknown, true},
+		{"windows", "6.1.0", false}, // an older release under Wine
+		{"linux", unknown, false},
+	} {
+		env := func(cpu string) Env { return Env{OS: c.os, Kernel: c.kernel, CPU: cpu} }
+		old, named := env(unknown), env("Apple M1")
+		for what, same := range map[string]bool{
+			"fingerprint":         old.Fingerprint() == named.Fingerprint(),
+			"old against new":     old.Differences(named) == nil,
+			"new against old":     named.Differences(old) == nil,
+			"lines for benchstat": reflect.DeepEqual((&Run{Env: old}).benchConfig(), (&Run{Env: named}).benchConfig()),
+		} {
+			if same != c.same {
+				t.Errorf("%s with kernel %s, %s: equal is %v", c.os, c.kernel, what, same)
+			}
+		}
+		if d := named.Differences(env("Apple M2")); len(d) != 1 {
+			t.Errorf("%s: two processors differ in %q", c.os, d)
 		}
 	}
 }
