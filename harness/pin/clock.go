@@ -35,7 +35,7 @@ const calibration = 100 * time.Millisecond
 // more than 100 ms, so create one Clock and share it.
 func NewClock() Clock {
 	if hrtime.TSCSupported() && kernelTrustsTSC(runtime.GOOS, os.DirFS("/sys")) {
-		return newTSC(new(tsc).Now)
+		return newTSC(new(tsc).Now, startStopwatch().elapsed)
 	}
 	return newMonotonic()
 }
@@ -52,23 +52,23 @@ type tsc struct {
 	overhead     int64
 }
 
-// newTSC calibrates the counter that read reads.
-func newTSC(read func() int64) *tsc {
-	wall0, ticks0 := readBoth(read)
+// newTSC calibrates the counter that read reads against the system's clock.
+func newTSC(read func() int64, system func() time.Duration) *tsc {
+	wall0, ticks0 := readBoth(read, system)
 	time.Sleep(calibration)
-	wall1, ticks1 := readBoth(read)
-	c := &tsc{nanosPerTick: float64(wall1.Sub(wall0)) / float64(ticks1-ticks0)}
+	wall1, ticks1 := readBoth(read, system)
+	c := &tsc{nanosPerTick: float64(wall1-wall0) / float64(ticks1-ticks0)}
 	c.overhead = readOverhead(c.Now)
 	return c
 }
 
 // readBoth reads the two clocks at one instant: the closest of several tries, as
 // a preemption may fall between the reads.
-func readBoth(read func() int64) (wall time.Time, ticks int64) {
+func readBoth(read func() int64, system func() time.Duration) (wall time.Duration, ticks int64) {
 	closest := int64(1<<63 - 1)
 	for range 32 {
 		before := read()
-		now := time.Now()
+		now := system()
 		after := read()
 		if after-before < closest {
 			closest, wall, ticks = after-before, now, before+(after-before)/2
@@ -82,21 +82,21 @@ func (c *tsc) Now() int64                      { return int64(hrtime.TSC()) }
 func (c *tsc) Nanoseconds(ticks int64) float64 { return float64(ticks) * c.nanosPerTick }
 func (c *tsc) Overhead() int64                 { return c.overhead }
 
-// monotonic counts nanoseconds by the standard library. (hrtime.Now reads the
+// monotonic counts nanoseconds by the system's clock. (hrtime.Now reads the
 // wall clock on most systems, which can be set back.)
 type monotonic struct {
-	origin   time.Time
+	system   stopwatch
 	overhead int64
 }
 
 func newMonotonic() *monotonic {
-	c := &monotonic{origin: time.Now()}
+	c := &monotonic{system: startStopwatch()}
 	c.overhead = readOverhead(c.Now)
 	return c
 }
 
 func (c *monotonic) Name() string                    { return "monotonic" }
-func (c *monotonic) Now() int64                      { return int64(time.Since(c.origin)) }
+func (c *monotonic) Now() int64                      { return int64(c.system.elapsed()) }
 func (c *monotonic) Nanoseconds(ticks int64) float64 { return float64(ticks) }
 func (c *monotonic) Overhead() int64                 { return c.overhead }
 

@@ -12,15 +12,16 @@ import (
 // 10 ns. Now and then a read is preempted.
 func TestCalibration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		system, reads := newMonotonic(), 0
+		origin, reads := time.Now(), 0
+		system := func() time.Duration { return time.Since(origin) }
 		read := func() int64 {
 			time.Sleep(10 * time.Nanosecond)
 			if reads++; reads%1000 == 2 {
 				time.Sleep(time.Second)
 			}
-			return 3 * system.Now()
+			return 3 * int64(system())
 		}
-		if got := newTSC(read).Nanoseconds(3e9); math.Abs(got-1e9) > 1 {
+		if got := newTSC(read, system).Nanoseconds(3e9); math.Abs(got-1e9) > 1 {
 			t.Errorf("the ticks of a second are %v ns", got)
 		}
 		if got := readOverhead(read); got != 30 {
@@ -33,7 +34,7 @@ func TestCalibration(t *testing.T) {
 // clock, one inside it and one around it. A delay only widens these bounds.
 func TestClock(t *testing.T) {
 	for _, c := range []Clock{newMonotonic(), NewClock()} {
-		outer, start, inner := time.Now(), c.Now(), time.Now()
+		outer, start, inner := startStopwatch(), c.Now(), startStopwatch()
 		for i, last := 0, start; i < 100_000; i++ {
 			now := c.Now()
 			if now < last {
@@ -41,9 +42,12 @@ func TestClock(t *testing.T) {
 			}
 			last = now
 		}
-		least, got, most := time.Since(inner), c.Nanoseconds(c.Now()-start), time.Since(outer)
+		least, got, most := inner.elapsed(), c.Nanoseconds(c.Now()-start), outer.elapsed()
 		if got < 0.99*float64(least) || got > 1.01*float64(most) {
 			t.Errorf("%s measured %.0f ns, want %v to %v", c.Name(), got, least, most)
+		}
+		if n := testing.AllocsPerRun(100, func() { c.Now() }); n != 0 {
+			t.Errorf("%s: a read allocates %v times", c.Name(), n)
 		}
 		if o := c.Nanoseconds(c.Overhead()); o < 0 || o > 1e6 {
 			t.Errorf("%s: a read costs %v ns", c.Name(), o)
