@@ -159,7 +159,7 @@ func TestEnviron(t *testing.T) {
 		{"GOMODCACHE", "$W/a", "$W/a", "$W/a", false},
 		{"PATH", "$W/later:/bin", "$B/later:$W/later:/bin", "$B/later:$W/later:/bin", false},
 	} {
-		expand := strings.NewReplacer("$W", dir, "$B", base.Top).Replace
+		expand := strings.NewReplacer("$W", dir, "$B", base.Top, ":", string(filepath.ListSeparator)).Replace
 		t.Setenv(c.name, expand(c.value))
 		noted, err := base.ShareIgnored(t.Context())
 		if err != nil || slices.Contains(noted, c.name) != c.noted {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -36,7 +37,8 @@ func (c *Base) variables() []string {
 func (c *Base) environ(relocate func(value string) string) (env []string) {
 	for _, variable := range c.variables() {
 		switch name, value, _ := strings.Cut(variable, "="); {
-		case name == "PATH": // the working tree's folders follow the base's, for tools that git ignores
+		case name == "PATH", name == "Path" && runtime.GOOS == "windows":
+			// The working tree's folders follow the base's, for tools that git ignores.
 			var folders []string
 			for _, folder := range filepath.SplitList(value) {
 				folders = append(folders, c.relocateAll(folder), folder)
@@ -98,7 +100,7 @@ func (c *Base) replacePaths(text string, moves func(at string) bool) string {
 		text = parts[0]
 		for _, after := range parts[1:] {
 			top, name := work, after[:strings.IndexAny(after+":", separators)]
-			if whole, _, _ := strings.Cut(after, ":"); host.Exists(work + whole) { // a name with spaces
+			if whole, _, _ := strings.Cut(after, string(filepath.ListSeparator)); host.Exists(work + whole) { // a name with spaces
 				name = whole
 			}
 			if at := filepath.Join(".", name); beforePath.MatchString(text) && (name == "" || os.IsPathSeparator(name[0])) && filepath.IsLocal(at) && moves(at) {
