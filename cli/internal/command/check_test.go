@@ -85,7 +85,7 @@ func TestCheckBadInput(t *testing.T) {
 		"mistake.txt:7:":                         {file("mistake.txt")},
 		"else.bin: ":                             {file("else.bin")},
 		"cut off":                                {file("cut.history")},
-		"no such file":                           {file("nowhere.txt")},
+		noSuchFile:                               {file("nowhere.txt")},
 		"-quick applies only to recording":       {"-quick", file("right.txt")},
 		"-variant applies only to recording":     {file("right.txt"), "-variant", "epoch"},
 		`unknown variant "epo"`:                  {"-variant", "epo"},

@@ -20,6 +20,7 @@ import (
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
+	"xidlab/harness/pin"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
@@ -30,6 +31,14 @@ import (
 
 // logFile is a csvlog of some seconds of pgbench.
 const logFile = "../../../harness/trace/testdata/pgbench-mixed.csvlog.gz"
+
+// readError returns this system's words for why it cannot read the file.
+func readError(name string) string {
+	_, err := os.ReadFile(name)
+	return errors.Unwrap(err).Error()
+}
+
+var noSuchFile = readError("missing")
 
 // brief are flags for a run of a fraction of a second.
 func brief(dir string, more ...string) []string {
@@ -64,7 +73,10 @@ func TestRun(t *testing.T) {
 	if want := 3 + 3*len(variants.All); len(r.Rows) != want {
 		t.Errorf("%d rows, want %d", len(r.Rows), want)
 	}
-	want := []string{"throughput-txn", "throughput-txn-snapshot", "cost-txn-snapshot", "corun", "overview"}
+	want := []string{"throughput-txn", "throughput-txn-snapshot", "cost-txn-snapshot", "overview"}
+	if pin.ProcessUsage().CPU != pin.Unknown { // only Linux reports the CPU time
+		want = append(want, "corun")
+	}
 	for _, chart := range plot.Charts(r) {
 		// How many calls are sampled in a millisecond, and what is allocated in it,
 		// depends on the variants, and with it whether there is something to draw.
@@ -210,7 +222,7 @@ func TestBadInput(t *testing.T) {
 		{"run txn", exit.Usage, `unexpected "txn"`},
 		{"run -trace " + noTrace, exit.Usage, `x\.trace.*not a trace file`},
 		{"run -trace " + cut, exit.Usage, `cut\.trace.*(truncated|damaged)`},
-		{"run -trace " + filepath.Join(dir, "missing"), exit.Usage, `no such file`},
+		{"run -trace " + filepath.Join(dir, "missing"), exit.Usage, noSuchFile},
 		{"run -workload txn -threads 1 -pinned=false -o " + inFolder, exit.Environment, `a-file.*choose another one with -o`},
 		{"rnu", exit.Usage, `unknown command "rnu": did you mean "run"\?`},
 		{"", exit.Usage, `no command: try run`},
@@ -219,7 +231,7 @@ func TestBadInput(t *testing.T) {
 		{"plot " + corrupt, exit.Usage, `corrupt\.json is damaged`},
 		{"plot " + future, exit.Usage, `future\.json has schema 1000`},
 		{"plot " + foreign, exit.Usage, `not a result of xbench`},
-		{"plot " + filepath.Join(dir, "missing.json"), exit.Usage, `no such file`},
+		{"plot " + filepath.Join(dir, "missing.json"), exit.Usage, noSuchFile},
 		{"import", exit.Usage, `xbench import FILE`},
 		{"import pg-csvlg " + notLog, exit.Usage, `did you mean "pg-csvlog"\?`},
 		{"import pg-csvlog -o t.trace", exit.Usage, `no input files`},

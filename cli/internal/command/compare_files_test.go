@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -161,6 +163,12 @@ func TestCompareRecognisesContent(t *testing.T) {
 	}
 	text := goTestOutput("p", goTestLines("X", 10, 100))
 	pipe := func(content string) string {
+		if runtime.GOOS == "windows" {
+			t.Log("Windows has no /dev/fd, so a file without an extension stands in for a pipe")
+			file := filepath.Join(t.TempDir(), "3")
+			testfile.Write(t, file, content)
+			return file
+		}
 		r, w, err := os.Pipe()
 		if err != nil {
 			t.Fatal(err)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/exit"
+	"xidlab/harness/pin"
 	"xidlab/harness/plot"
 	"xidlab/variants"
 )
@@ -40,7 +41,12 @@ func TestPlotKinds(t *testing.T) {
 	}
 
 	folder := filepath.Join(dir, "some")
-	succeed(t, "plot", file, "-o", folder, "-kind", "corun, cost")
+	kinds, want := "corun, cost", []string{"corun.png", "corun.svg", "cost-txn-snapshot.png", "cost-txn-snapshot.svg"}
+	if pin.ProcessUsage().CPU == pin.Unknown { // only Linux reports the CPU time
+		refuses(t, exit.Usage, "no data for a plot of corun", "plot", file, "-o", folder, "-kind", kinds)
+		kinds, want = "throughput, cost", append(want[2:], "throughput-txn-snapshot.png", "throughput-txn-snapshot.svg")
+	}
+	succeed(t, "plot", file, "-o", folder, "-kind", kinds)
 	var names []string
 	files, err := filepath.Glob(filepath.Join(folder, "*"))
 	if err != nil {
@@ -50,7 +56,7 @@ func TestPlotKinds(t *testing.T) {
 		_, name, _ := strings.Cut(filepath.Base(f), "-")
 		names = append(names, name)
 	}
-	if want := []string{"corun.png", "corun.svg", "cost-txn-snapshot.png", "cost-txn-snapshot.svg"}; !slices.Equal(names, want) {
+	if !slices.Equal(names, want) {
 		t.Errorf("drew %q, want %q", names, want)
 	}
 

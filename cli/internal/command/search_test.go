@@ -135,7 +135,7 @@ func TestSearchUsage(t *testing.T) {
 		{[]string{"-budget", "0s"}, "give a positive duration"},
 		{[]string{"-processes", "0"}, "positive"},
 		{[]string{"-program", "none", "-progress=false"}, "checks nothing"},
-		{[]string{"-replay", garbage + "x"}, "no such file"},
+		{[]string{"-replay", garbage + "x"}, noSuchFile},
 		{[]string{"-replay", garbage}, "not a saved violation"},
 	} {
 		refuses(t, exit.Usage, c.want, append([]string{"explore"}, c.args...)...)

@@ -43,7 +43,12 @@ func TestMemoryLeft(t *testing.T) {
 	dir := t.TempDir()
 	testfile.Write(t, filepath.Join(dir, "meminfo"), "MemAvailable: 900 kB\nSwapFree: 100 kB\n")
 	testfile.Write(t, filepath.Join(dir, "7", "status"), "VmSize:\t 30 kB\nVmData:\t 20 kB\n")
-	if err := os.Symlink("7", filepath.Join(dir, "self")); err != nil {
+	self := filepath.Join(dir, "self")
+	err := os.Symlink("7", self)
+	if err == nil {
+		_, err = os.Readlink(self) // Wine reports success, but makes no link
+	}
+	if err != nil {
 		t.Skipf("this system cannot imitate /proc: %v", err)
 	}
 	proc, err := procfs.NewFS(dir)

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -288,6 +289,9 @@ func TestWorkloadsNeedNoPaths(t *testing.T) {
 }
 
 func TestSetupCommand(t *testing.T) {
+	if _, err := exec.LookPath("sh"); err != nil && runtime.GOOS == "windows" {
+		t.Skipf("-setup needs a POSIX shell: %v", err)
+	}
 	_, dir := repotest.Files{"repo/go.mod": goModOf("m"), "repo/p/p_test.go": "package p\n"}.Committed(t)
 	o := options(t, filepath.Join(dir, "p"))
 	o.Setup = `[ $XBENCH_SIDE = work ] || { echo generating >&2; echo no schema >&2; echo done; exit 3; }`
@@ -296,7 +300,7 @@ func TestSetupCommand(t *testing.T) {
 
 	o.Checkout, o.Setup = nil, `echo "$XBENCH_SIDE $XBENCH_WORKTREE" >>log`
 	mustPairSides(t, o)
-	if got := testfile.Read(t, filepath.Join(o.Dir, "log")); got != "work "+dir+"\n" {
+	if got := testfile.Read(t, filepath.Join(o.Dir, "log")); filepath.FromSlash(got) != "work "+dir+"\n" {
 		t.Errorf("a self-test ran %q", got)
 	}
 }
@@ -395,6 +399,9 @@ func TestChangedData(t *testing.T) {
 }
 
 func TestOldToolchain(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("Windows cannot start the shell script that imitates an old go command")
+	}
 	root, dir := repotest.Files{"repo/go.mod": goModOf("m"), "repo/p_test.go": "package p\n"}.Committed(t)
 	installed, err := exec.LookPath("go")
 	if err != nil {
