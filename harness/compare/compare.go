@@ -149,7 +149,12 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 	if len(added) > 0 {
 		c.Warnings = append(c.Warnings, "Not compared, as only one run measures them for its scorecard: "+format.List(added, "and")+".")
 	}
+	changed := changedDefaults(a, b)
+	c.warnOfCPUs(a, b, changed)
 	rows := c.match(a, b, o, func(row *result.Row) string {
+		if changed[pointOf(row)] {
+			return ""
+		}
 		if row.Variant == result.Reference || slices.Contains(added, row.Workload) || c.Relative && row.Variant == result.Baseline {
 			return ""
 		}
@@ -185,6 +190,9 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 		l.judge(c, "samples of each side")
 		if !known {
 			l.Verdict, l.Why = Undecided, "the runs share no reference case, so the machine's drift between them is unknown"
+		}
+		if !c.Relative {
+			l.requireEqualCPUs(m.a, a.Procs(), b.Procs())
 		}
 		l.requireEqualWork(m)
 		c.Lines = append(c.Lines, l)
