@@ -343,8 +343,8 @@ func tickRoom(panels int) float64 {
 func (d *drawing) machine() string {
 	e := d.run.Env
 	cpus := format.Plural(e.CPUs(), "CPU")
-	if 0 < e.GOMAXPROCS && e.GOMAXPROCS < e.CPUs() {
-		cpus += fmt.Sprintf(" (limited to %d)", e.GOMAXPROCS)
+	if n := d.run.Procs(); 0 < n && n < e.CPUs() {
+		cpus += fmt.Sprintf(" (limited to %d)", n)
 	}
 	s := fmt.Sprintf("%s, %s, %s %s, %s, on %s; %s", e.CPU, cpus, e.OS, e.Kernel, e.Go,
 		d.run.Started.UTC().Format("2006-01-02"), e.Fingerprint())

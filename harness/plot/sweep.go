@@ -113,7 +113,7 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string,
 	level, threads := "", 0
 	for _, w := range sweeps {
 		title := sweepTitle(w, sweeps)
-		threads = max(threads, min(w.Row.Threads, d.run.Env.GOMAXPROCS))
+		threads = max(threads, min(w.Row.Threads, d.run.Procs()))
 		for _, p := range w.Points {
 			pt, n := at(p)
 			if n == 0 {

@@ -149,7 +149,7 @@ func (f File) kind() string {
 		if len(row.Responses) > 0 {
 			rates = "rates "
 		}
-		if row.Threads > max(f.Run.Env.GOMAXPROCS, 1) {
+		if row.Threads > max(f.Run.Procs(), 1) {
 			rates = "crowded "
 		}
 	}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -94,7 +95,7 @@ func byRelevance(runs []*result.Run) []*result.Run {
 		for _, row := range r.Headline() {
 			workloads[row.FullName()] = true
 			samples += len(row.Slices)
-			if row.Threads > r.Env.CPUs() {
+			if row.Threads > cmp.Or(r.About().Procs, r.Env.CPUs()) {
 				fits = 0
 			}
 		}
@@ -160,8 +161,8 @@ func (m *model) subtitle() string {
 	}
 	e := f.origin().Env
 	parts := []string{format.Plural(len(m.variants), "variant"), e.CPU + ", " + format.Plural(e.CPUs(), "CPU"), moment(f.origin().Started)}
-	if 0 < e.GOMAXPROCS && e.GOMAXPROCS < e.CPUs() {
-		parts[1] += " (limited to " + strconv.Itoa(e.GOMAXPROCS) + ")"
+	if f.Run != nil && 0 < f.Run.Procs() && f.Run.Procs() < e.CPUs() {
+		parts[1] += " (limited to " + strconv.Itoa(f.Run.Procs()) + ")"
 	}
 	return strings.Join(parts, " · ")
 }

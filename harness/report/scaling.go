@@ -22,7 +22,7 @@ func (m *model) curve(excluded []string) *Figure {
 			return plots[0]
 		}
 	}
-	if rows := curveRows(r, curveCounts); len(rows) > 0 && r.Env.GOMAXPROCS >= curveCPUs {
+	if rows := curveRows(r, curveCounts); len(rows) > 0 && r.Procs() >= curveCPUs {
 		for _, f := range m.figuresOf(r, "throughput", "trace") {
 			if f.Chart.Workload == rows[0].Workload {
 				return f

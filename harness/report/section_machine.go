@@ -12,12 +12,16 @@ import (
 func (m *model) machine() *Section {
 	s := &Section{ID: "machine", Title: "Machine and result files"}
 	e := measured(m.files).origin().Env
+	procs := e.GOMAXPROCS
+	if len(m.runs) > 0 {
+		procs = m.runs[0].Procs()
+	}
 	t := &Table{Caption: "Machine " + code(e.Fingerprint()) + ". The measurements hold for this machine only."}
 	t.column("Property", "Value")
 	for _, p := range [][2]string{
 		{"processor", e.CPU}, {"CPUs online; allowed", e.Online + "; " + e.Allowed}, {"SMT", e.SMT}, {"NUMA nodes", fmt.Sprint(e.Nodes)},
 		{"caches", e.Caches}, {"hypervisor", e.Hypervisor}, {"frequency governor", e.Governor}, {"turbo", e.Turbo}, {"CPU quota", e.Quota},
-		{"kernel", e.OS + "/" + e.Arch + " " + e.Kernel}, {"mitigations", e.Mitigations}, {"Go", e.Go + ", GOMAXPROCS " + fmt.Sprint(e.GOMAXPROCS)},
+		{"kernel", e.OS + "/" + e.Arch + " " + e.Kernel}, {"mitigations", e.Mitigations}, {"Go", e.Go + ", GOMAXPROCS " + fmt.Sprint(procs)},
 		{"clock", e.Clock + " (kernel: " + e.ClockSource + ")"},
 	} {
 		cell := Cell{Text: literal(p[1])}
