@@ -29,6 +29,8 @@ type Config struct {
 	// exceed the budget. Most of the time goes to the lowest and highest thread counts in the headline
 	// mode, which is the mode that best represents a server (see [result.ModeRank]).
 	Budget time.Duration
+	// Strict lets the cases outside the headline mode have as few as one sample, before the budget is exceeded.
+	Strict bool
 	// Wanted, if not nil, reports whether to measure a variant on a workload at a thread count. The
 	// reference cases are always measured.
 	Wanted func(variant, load string, threads int) bool

@@ -53,6 +53,7 @@ type schedule struct {
 	rounds int
 	base   time.Duration // window of a throughput sample
 	done   int           // samples
+	spared int           // samples of each row in the other modes; see Config.Strict
 }
 
 func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
@@ -154,7 +155,7 @@ func (s *schedule) wanted(t *task) int {
 	case s.rounds >= ampleRounds && s.cfg.Weight == nil:
 		return least
 	}
-	return minSlices
+	return minSlices - s.spared
 }
 
 // turns lists each task as often as it can get a sample in one round.
@@ -192,7 +193,7 @@ func (s *schedule) plan(now time.Time) {
 			least = max(least, (t.taken+t.weight-1)/t.weight) // completes a round that was interrupted
 		}
 	}
-	s.base, s.rounds = targetWindow, max(least, most)
+	s.base, s.rounds, s.spared = targetWindow, max(least, most), 0
 	if s.cfg.Into != nil {
 		s.base = minWindow // these samples are long already, so more of them help most
 	}
@@ -208,6 +209,9 @@ func (s *schedule) plan(now time.Time) {
 	}
 	for s.rounds > least && !fits() {
 		s.rounds--
+	}
+	for s.cfg.Strict && s.spared < minSlices-1 && !fits() {
+		s.spared++
 	}
 }
 
@@ -269,7 +273,7 @@ func FullBudget(cfg Config) time.Duration {
 	}
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
 	_, s.rounds = s.bounds()
-	s.base = targetWindow
+	s.base, s.spared = targetWindow, 0
 	_, duration := s.left()
 	return duration
 }

@@ -138,3 +138,21 @@ func TestWeightsChooseTheSamples(t *testing.T) {
 		t.Errorf("no time: samples by priority %v", samples)
 	}
 }
+
+func TestStrictBudgetSparesTheOtherModes(t *testing.T) {
+	cfg := small(t, []Variant{good()}, "txn")
+	cfg.Store, cfg.Slices, cfg.Threads, cfg.Modes = true, 0, []int{2}, []Mode{{GC: GCOff}, {GC: GCBallast}}
+	cfg.Budget = LeastBudget(cfg)
+	s := newSchedule(&cfg, plan(&cfg), time.Time{})
+	for _, c := range []struct {
+		strict bool
+		late   time.Duration
+		want   int
+	}{{false, time.Hour, 3}, {true, time.Hour, 1}, {true, time.Millisecond, 2}, {true, 0, 3}} {
+		cfg.Strict = c.strict
+		s.plan(time.Time{}.Add(c.late))
+		if other, main := s.wanted(s.tasks[0]), s.wanted(s.tasks[1]); other != c.want || main != 6 {
+			t.Errorf("%+v: %d samples, and %d in the headline mode", c, other, main)
+		}
+	}
+}

@@ -17,7 +17,7 @@ func (p *runPlan) fitBudgets() {
 	main, total := p.workloads, p.sampling()
 	if p.final != nil {
 		p.final.Budget = min(p.final.Budget, p.finalTime(finalRounds))
-		p.reserved = p.final.Budget
+		p.reserved, main.Strict = p.final.Budget, true
 	}
 	if p.store != nil {
 		p.store.Budget = max(p.store.Budget, harness.LeastBudget(*p.store))

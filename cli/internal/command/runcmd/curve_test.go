@@ -71,6 +71,9 @@ func TestLateFinalKeepsItsReserve(t *testing.T) {
 	}
 	for args, reserves := range map[string]bool{"": true, "-duration 1m": false} {
 		s := &stagedRun{plan: planWithin(t, machineOf(12, 1), limits.Limits{}, args, result.Run{}), rec: rec}
+		if s.plan.workloads.Strict != reserves {
+			t.Errorf("%q: the workloads keep their budget: %v", args, !reserves)
+		}
 		cfg := *s.plan.final
 		if s.planFinal(&cfg, -time.Minute); (cfg.Budget == s.plan.final.Budget) != reserves {
 			t.Errorf("%q: the final gets %v of %v", args, cfg.Budget, s.plan.final.Budget)
