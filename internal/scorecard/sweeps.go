@@ -92,9 +92,10 @@ func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
 		return nil
 	}
 	m := rank.New(r)
-	for _, b := range measured(m.Cases(m.Ends()...)) {
+	cases := measured(m.Cases(m.Ends()...))
+	for _, b := range cases {
 		name, specs := completeCase(b.Row)
-		all := points(r, b, m.Baseline)
+		all := points(r, b, m.Baseline, cases)
 		for _, key := range keys {
 			conditions, value := parameter.Cut(name, key)
 			i := slices.IndexFunc(list, func(w Sweep) bool { return w.Key == key && w.Conditions == conditions })
@@ -165,7 +166,12 @@ func (w *Sweep) add(p Point, row *result.Row, specs []parameter.Spec) {
 	}
 }
 
-func points(r *result.Run, b rank.Case, baseline string) (list []Point) {
+func points(r *result.Run, b rank.Case, baseline string, all []rank.Case) (list []Point) {
+	// A variant for which its family stands in other cases is no rival, because the curves would dip where it ran.
+	represented := slices.DeleteFunc(r.Variants(), func(v string) bool {
+		family := r.AboutVariant(v).Family
+		return !slices.ContainsFunc(all, func(c rank.Case) bool { return c.Rates(v) == nil && c.Rates(family) != nil })
+	})
 	for _, variant := range r.Variants() {
 		if b.Entries[variant].Row == nil {
 			continue
@@ -175,7 +181,13 @@ func points(r *result.Run, b rank.Case, baseline string) (list []Point) {
 				b.Entries[other].Unreliable}
 		}
 		p := Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), OverBaseline: over(baseline)}
-		if p.Rival = rank.BestRival(r, variant, b.Rates); p.Rival != "" {
+		rates := func(v string) rank.Series {
+			if v != variant && slices.Contains(represented, v) {
+				return nil
+			}
+			return b.Rates(v)
+		}
+		if p.Rival = rank.BestRival(r, variant, rates); p.Rival != "" {
 			p.OverRival = over(p.Rival)
 		}
 		list = append(list, p)
