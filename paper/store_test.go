@@ -3,6 +3,7 @@ package main
 import (
 	"io"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -59,7 +60,7 @@ func unfitToCommit(f *file) string {
 	switch want := result.NameOf(f.Started, kind); {
 	case named.Started != want.Started || named.Kind != want.Kind:
 		return "has the content of " + want.String()
-	case slices.ContainsFunc(f.Command, filepath.IsAbs):
+	case slices.ContainsFunc(f.Command, filepath.IsAbs), slices.ContainsFunc(f.Command, path.IsAbs):
 		return "has a command that names a path of one machine"
 	case f.Partial:
 		return "is partial"

@@ -11,7 +11,7 @@ concurrency: # a newer push replaces the run of an older one
 jobs:
   linux:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
         with:

@@ -55,7 +55,7 @@ var wanting = map[string]string{
 	"why":        "measure them with xbench run -explain -workload WORKLOAD",
 	"horizon":    "measure it with xbench run -workload retain",
 	"memory":     "measure it with xbench run -workload txn-snapshot -gc off,ballast",
-	"corun":      "measure it with xbench run -workload txn -threads 2",
+	"corun":      "on Linux, measure it with xbench run -workload txn -threads 2",
 	"costs":      "measure them with xbench run -costs",
 	"overview":   "measure two variants or more with xbench run -workload txn",
 	"scaling":    "measure it with xbench run, on four CPUs or more",

@@ -249,7 +249,7 @@ func TestConfigure(t *testing.T) {
 		change(f)
 		return f
 	}
-	inv := commandtest.Invocation(nil, nil)
+	inv := commandtest.Invocation(nil, io.Discard)
 	configured := func(f *runFlags, top pin.Topology) (*harness.Config, []string, error) {
 		plan, err := configure(inv, f, top, new(result.Run))
 		if err != nil {
