@@ -42,7 +42,9 @@ func TestOtherDefaultThreadsAreNotMissing(t *testing.T) {
 }
 
 func TestFewerCPUsAreNoSlowdown(t *testing.T) {
-	for procs, want := range map[int][]string{8: nil, 2: {"Txn/variant=epoch/threads=9", "YcsbA/variant=epoch/threads=2"}} {
+	for procs, want := range map[int][]string{
+		8: nil, 2: {"Txn/variant=epoch/threads=9", "YcsbA/variant=epoch/threads=2"},
+	} {
 		counts := map[string][]int{"txn": {2, 9}, "ycsb-a": {1, 2}}
 		b := onEightCPUs(&result.RunFacts{Procs: procs}, counts)
 		c, err := Runs(onEightCPUs(nil, counts), b, Options{Confidence: 0.95})

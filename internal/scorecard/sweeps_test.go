@@ -68,7 +68,7 @@ func TestSweepsUseTheRecordedDefaults(t *testing.T) {
 }
 
 func TestSweepKeepsItsRivals(t *testing.T) {
-	sweeps := Sweeps(namedRun("ycsb-a 2 rwmutex=1 epoch=2 epoch-tsc=8; ycsb-a/ops=16 2 rwmutex=1 epoch=2"))
+	sweeps := Sweeps(namedRun("ycsb-a/ops=4 2 rwmutex=1 epoch=2 epoch-tsc=8; ycsb-a/ops=16 2 rwmutex=1 epoch=2"))
 	const want = "ycsb-a/2@4 1.00 0.50 epoch; ycsb-a/2@16 1.00 0.50 epoch | ycsb-a/2@4 8.00 8.00 rwmutex"
 	if got := outline(sweeps, "rwmutex") + " | " + outline(sweeps, "epoch-tsc"); got != want {
 		t.Error(got)

@@ -18,6 +18,8 @@ func TestLimitsAreNotTheManagersFault(t *testing.T) {
 			return bytes * max(n-warmUp, 0)
 		}}
 	}
+	stuck := &model{horizon: func(core.Xid) core.Xid { return 1 }}
+	leaks := &model{heap: func(n int64) int64 { return 9000 * n }}
 	for name, c := range map[string]struct {
 		*model
 		percent                         time.Duration // of the wanted CPU time
@@ -28,11 +30,11 @@ func TestLimitsAreNotTheManagersFault(t *testing.T) {
 		"unknown CPU time":       {model: stalls(), percent: pin.Unknown, stalls: true},
 		"throttled, but healthy": {model: new(model), percent: 6},
 		"throttled and behind":   {model: &model{horizon: func(x core.Xid) core.Xid { return x / 100 }}, limited: true},
-		"throttled and stuck":    {model: &model{horizon: func(core.Xid) core.Xid { return 1 }}, stalls: true, limited: true},
+		"throttled and stuck":    {model: stuck, stalls: true, limited: true},
 		"throttled and rising":   {model: backlog(4000), percent: 6, limited: true},
 		"throttled to the cap":   {model: backlog(9000), percent: 6, grows: true},
 		"lowered cap":            {model: backlog(9000), percent: 100, lowered: true, limited: true},
-		"leak to a lowered cap":  {model: &model{heap: func(n int64) int64 { return 9000 * n }}, lowered: true, grows: true},
+		"leak to a lowered cap":  {model: leaks, lowered: true, grows: true},
 	} {
 		cfg := c.config()
 		cfg.Length, cfg.StallLimit, cfg.CapLowered = 12_000*step, 100*time.Millisecond, c.lowered

@@ -62,7 +62,8 @@ func TestPlanFitsQuota(t *testing.T) {
 		}
 		wantCaveat(t, p, c.caveat)
 	}
-	wantCaveat(t, planWithin(t, machineOf(4, 1), limits.Limits{CPUs: 1}, "-costs", result.Run{}), "2 threads are throttled")
+	p := planWithin(t, machineOf(4, 1), limits.Limits{CPUs: 1}, "-costs", result.Run{})
+	wantCaveat(t, p, "2 threads are throttled")
 }
 
 func TestPlanFitsMemory(t *testing.T) {
