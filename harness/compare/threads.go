@@ -19,7 +19,8 @@ func pointOf(row *result.Row) point { return point{row.FullName(), row.Mode(), r
 // thread counts. They must not make the comparison incomplete. A workload or mode that one run lacks still does.
 func changedDefaults(a, b *result.Run) map[point]bool {
 	changed := map[point]bool{}
-	if x, y := a.About(), b.About(); !(x.Thinned && y.Procs == 0 || y.Thinned && x.Procs == 0) {
+	olderDefault := func(f result.RunFacts) bool { return f.Procs == 0 && !f.OwnThreads }
+	if x, y := a.About(), b.About(); !(x.Thinned && olderDefault(y) || y.Thinned && olderDefault(x)) {
 		return changed
 	}
 	for r, other := range map[*result.Run]*result.Run{a: b, b: a} {

@@ -41,6 +41,15 @@ func TestOtherDefaultThreadsAreNotMissing(t *testing.T) {
 	}
 }
 
+func TestOwnThreadsOfAnOlderRunAreMissing(t *testing.T) {
+	a := onEightCPUs(nil, map[string][]int{"txn": {1, 7}})
+	a.Command = strings.Fields("xbench run -threads 1,7")
+	b := onEightCPUs(&result.RunFacts{Procs: 8, Thinned: true}, map[string][]int{"txn": {1}})
+	if c, err := Runs(a, b, Options{Confidence: 0.95}); err != nil || len(c.OnlyA) != 1 {
+		t.Errorf("%v: %+v", err, c)
+	}
+}
+
 func TestFewerCPUsAreNoSlowdown(t *testing.T) {
 	for procs, want := range map[int][]string{
 		8: nil, 2: {"Txn/variant=epoch/threads=9", "YcsbA/variant=epoch/threads=2"},

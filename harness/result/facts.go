@@ -55,6 +55,8 @@ type RunFacts struct {
 	Procs int `json:"procs,omitempty"` // GOMAXPROCS during the measurements; see [Run.Procs]
 	// Thinned is set if the default thread counts leave out cases that releases up to 0.5.0 measured on this machine.
 	Thinned bool `json:"thinned,omitempty"`
+	// OwnThreads is set if the user has given the thread counts.
+	OwnThreads bool `json:"own_threads,omitempty"`
 }
 
 // Procs returns GOMAXPROCS during the measurements. A CPU quota or a choice of CPUs makes it less than that of [Env],
@@ -131,6 +133,8 @@ func (r *Run) About() RunFacts {
 				value = r.Command[i+1]
 			}
 			f.Paced = value != "max"
+		case "-threads", "--threads":
+			f.OwnThreads = true
 		case "-costs", "--costs":
 			on, _ := strconv.ParseBool(value)
 			f.Costs = on || !inline

@@ -351,6 +351,7 @@ func TestRunFactsByFlags(t *testing.T) {
 		{"", result.Run{}, result.RunFacts{OneRule: true, Reduces: true}},
 		{"-workload txn", result.Run{}, result.RunFacts{Named: true, OneRule: true, Reduces: true}},
 		{trace, result.Run{}, result.RunFacts{Named: true, OneRule: true, Reduces: true}},
+		{"-threads 1", result.Run{}, result.RunFacts{OwnThreads: true, OneRule: true, Reduces: true}},
 		{"-pace 1x", result.Run{}, result.RunFacts{Paced: true, OneRule: true, Reduces: true}},
 		{"-costs", result.Run{}, result.RunFacts{Costs: true, OneRule: true, Reduces: true}},
 		{"-workload txn", result.Run{Rows: rows}, result.RunFacts{}},

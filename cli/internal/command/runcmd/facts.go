@@ -22,7 +22,8 @@ func runFacts(f *runFlags, p *runPlan, begun *result.Run) result.RunFacts {
 	facts := begun.About()
 	if len(begun.Rows) == 0 {
 		facts = result.RunFacts{Paced: p.workloads.Paced, Costs: f.costs, Reduces: true, Procs: p.machine.procs}
-		facts.Thinned = len(p.workloads.Curve) > 0 || f.threads == "" && p.machine.procs < len(p.machine.cpus)
+		facts.OwnThreads = f.threads != ""
+		facts.Thinned = len(p.workloads.Curve) > 0 || !facts.OwnThreads && p.machine.procs < len(p.machine.cpus)
 	}
 	if len(begun.Rows) == 0 || begun.RanksByStore { // the other runs keep the rules of their release
 		facts.Named, facts.OneRule = f.workload != "" || f.trace != "", true
