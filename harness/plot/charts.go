@@ -243,6 +243,9 @@ func medianOf(least, most int, samples string) string {
 	if least == 1 {
 		whiskers += ". A single sample has none, and its error is unknown"
 	}
+	if most == 1 {
+		samples = strings.TrimSuffix(samples, "s")
+	}
 	return "Median of " + count + " " + samples + "; whiskers: " + whiskers + "."
 }
 

@@ -166,6 +166,26 @@ func TestBarsAreNotCut(t *testing.T) {
 	}
 }
 
+func TestBarsStayBetweenLabelsAndValues(t *testing.T) {
+	for _, fastest := range []string{"5", "197"} { // a linear and a log scale
+		r := runOf(t, "rwmutex tpc-b 2 1, a tpc-b 2 0.1, b tpc-b 2 "+fastest)
+		r.Store = r.Rows
+		c := only(Charts(r), "store")[0]
+		var drawn recorder.Canvas
+		c.drawBars(draw.NewCanvas(&drawn, 800, 100), nil)
+		left, right := vg.Length(800), vg.Length(0)
+		for _, action := range drawn.Actions {
+			if s, ok := action.(*recorder.Stroke); ok {
+				left, right = min(left, s.Path[0].Pos.X), max(right, s.Path[1].Pos.X)
+			}
+		}
+		from, to := c.barLabelsWidth(), 800-c.bars.value
+		if max(left-from, from-left, right-to, to-right) > 1 {
+			t.Errorf("up to %s×: the bars span %v to %v, want %v to %v", fastest, left, right, from, to)
+		}
+	}
+}
+
 func TestOverlongCaptionKeepsItsWarnings(t *testing.T) {
 	c := Charts(runOf(t, "a txn 1 1"))[0]
 	c.caption[0] += strings.Repeat(" Something is not drawn.", 60)

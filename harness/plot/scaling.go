@@ -22,7 +22,7 @@ func (d *drawing) scaling() []*Chart {
 		failed = append(failed, v.Variant)
 	}
 	store := newDrawing(scorecard.StoreCurve(d.run.Without(failed)))
-	store.looks, store.run.Partial = d.looks, d.run.Partial
+	store.looks = d.looks
 	rows := store.rows()
 	if len(most(rows)) == len(rows) { // one count makes no curve
 		return nil

@@ -58,6 +58,7 @@ func limitedServer(seen map[string]bool) *invocation {
 
 func TestEveryStageKeepsTheLimits(t *testing.T) {
 	t.Chdir(t.TempDir())
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(1 << 40)) // whatever GOMEMLIMIT says
 	const run, check = "run -workload txn -store -endure 5s -plots=false", "check -workload txn -clock counter"
 	for args, want := range map[string]string{
 		run:                          "check/4 [] 4 512; endure/2.4s/true [] 4 512; measure [] 4 512",
@@ -88,8 +89,21 @@ func TestLimitsInTheOutput(t *testing.T) {
 		t.Fatalf("exit code %d, files %q\n%s", code, files, log)
 	}
 	contains(t, log, "-cpus limits only")
+	_, env, _ := inv.capture(t.Context(), "env")
+	contains(t, strings.Join(strings.Fields(env), " "), "memory limit 768 MiB", "GOMAXPROCS 4")
 	contains(t, strings.Join(strings.Fields(out), " "), "uses 4 of 8 CPUs", "beyond 4 CPUs", "leaves epoch undecided")
 	if r := loadRun(t, files[0]); r.Env.GOMAXPROCS != 16 || r.Procs() != 4 {
 		t.Errorf("GOMAXPROCS is %d for the fingerprint, and %d for the run", r.Env.GOMAXPROCS, r.Procs())
+	}
+}
+
+func TestLowerMemoryLimitOfTheUserStays(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(400 << 20))
+	for _, inv := range []*invocation{limitedServer(nil), testInvocation(nil, nil)} {
+		_, leave := inv.Enter(inv.Topology(), inv.Topology().Order(), 1)
+		if got := debug.SetMemoryLimit(-1); got != 400<<20 {
+			t.Errorf("within %+v, GOMEMLIMIT is %d MiB", inv.Limits(), got>>20)
+		}
+		leave()
 	}
 }

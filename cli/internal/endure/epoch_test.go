@@ -72,6 +72,7 @@ func TestEpochIsSteady(t *testing.T) {
 					New:    func() core.Manager { return restricted(v.New(), mix) },
 					Length: *length, Goroutines: 64, Cap: DefaultCap(64), StallLimit: StallLimit(64, cpus),
 					Patience: time.Minute, Clock: pin.NewClock(), Heap: LiveHeap, Progress: func(float64) {},
+					CPUTime: ReadCPUTime,
 				}
 				var e result.Endurance
 				switch mix {

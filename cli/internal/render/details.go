@@ -176,5 +176,5 @@ func quantiles(l result.Latency) string {
 
 // Run writes all tables of a run.
 func Run(out io.Writer, r *result.Run) error {
-	return cmp.Or(result.WriteTables(out, r), writeScaling(out, r), writeDetails(out, r), writeCollections(out, r), Responses(out, r))
+	return cmp.Or(result.WriteTables(out, r), Scaling(out, r), writeDetails(out, r), writeCollections(out, r), Responses(out, r))
 }

@@ -51,7 +51,7 @@ func TestWriteScaling(t *testing.T) {
 	}
 	r.Rows[0].Slices[0].Contamination.Moved = true // one of six: no doubt
 	var out bytes.Buffer
-	if err := writeScaling(&out, r); err != nil {
+	if err := Scaling(&out, r); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"Scaling, pinned, gc off:", "×2.00 with 2\n", "No fit: too few thread counts for a curve: need at least 5, have 2.\n"} {
@@ -63,7 +63,7 @@ func TestWriteScaling(t *testing.T) {
 		t.Errorf("marks what is not in doubt, or mixes modes:\n%s", out.String())
 	}
 	out.Reset()
-	if err := writeScaling(&out, &result.Run{Rows: r.Rows[:1]}); err != nil || out.Len() > 0 {
+	if err := Scaling(&out, &result.Run{Rows: r.Rows[:1]}); err != nil || out.Len() > 0 {
 		t.Errorf("one number of threads does not scale: %v\n%s", err, out.String())
 	}
 }

@@ -11,7 +11,11 @@ import (
 
 // Env writes a description of the machine. order lists the CPUs in the order in which they are
 // assigned to workers.
-func Env(out io.Writer, e result.Env, top pin.Topology, procs int, pinErr error, clock pin.Clock) error {
+func Env(out io.Writer, e result.Env, order []int, procs int, memory int64, pinErr error, clock pin.Clock) error {
+	limit := "none found"
+	if memory > 0 {
+		limit = fmt.Sprintf("%d MiB", memory>>20)
+	}
 	pinnable := "yes, verified on each of these CPUs"
 	if pinErr != nil {
 		pinnable = "no: " + pinErr.Error()
@@ -22,7 +26,7 @@ func Env(out io.Writer, e result.Env, top pin.Topology, procs int, pinErr error,
 		{"processor", e.CPU},
 		{"CPUs online", e.Online},
 		{"CPUs allowed", e.Allowed},
-		{"CPU order", fmt.Sprint(top.Order())},
+		{"CPU order", fmt.Sprint(order)},
 		{"pinning", pinnable},
 		{"SMT", e.SMT},
 		{"NUMA nodes", number(e.Nodes)},
@@ -33,6 +37,7 @@ func Env(out io.Writer, e result.Env, top pin.Topology, procs int, pinErr error,
 		{"kernel", e.OS + " " + e.Kernel + " " + e.Arch},
 		{"mitigations", e.Mitigations},
 		{"CPU quota", e.Quota},
+		{"memory limit", limit},
 		{"Go", e.Go},
 		{"GOMAXPROCS", number(procs)},
 		{"clock source", e.ClockSource},

@@ -9,9 +9,9 @@ import (
 	"xidlab/internal/format"
 )
 
-// writeScaling writes how throughput grows with threads, in the first mode with the most
+// Scaling writes how throughput grows with threads, in the first mode with the most
 // thread counts: a fitted curve where there is one. Other modes are in the JSON output.
-func writeScaling(out io.Writer, r *result.Run) error {
+func Scaling(out io.Writer, r *result.Run) error {
 	list := r.Scalings()
 	if len(list) == 0 {
 		return nil

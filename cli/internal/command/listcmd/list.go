@@ -76,7 +76,8 @@ EXIT CODES
 			if *asJSON {
 				return exit.UsageError(errors.New("-json requires -check"))
 			}
-			return render.Env(inv.Out, e, top, inv.Limits().Threads(len(top.Order())), pinErr, clock)
+			limits, order := inv.Limits(), top.Order()
+			return render.Env(inv.Out, e, order, limits.Threads(len(order)), limits.Memory, pinErr, clock)
 		}),
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
+	"xidlab/internal/format"
 	"xidlab/internal/oltp"
 	"xidlab/variants"
 )
@@ -98,7 +99,8 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		}
 	}
 	if most := slices.Max(cfg.Threads); most > len(cfg.CPUs) {
-		note := fmt.Sprintf("%d threads share %d CPUs, so the figures include scheduling delays", most, len(cfg.CPUs))
+		note := fmt.Sprintf("%d threads share %s, so the figures include scheduling delays",
+			most, format.Plural(len(cfg.CPUs), "CPU"))
 		if f.pinned == flagset.PinnedAuto {
 			// Pinned to one CPU, threads wait for a turn of the kernel's, of which a
 			// program that serves many clients as goroutines knows nothing.
@@ -149,7 +151,8 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 			plan.caveats = append(plan.caveats, v.Name+" allows one writer, so its writers queue at a mutex.")
 		}
 	}
-	plan.notes, plan.output = notes, runOutput{dir: f.out, json: f.json, details: f.details, explain: f.explain, plots: f.plots}
+	plan.notes = append(notes, plan.notes...)
+	plan.output = runOutput{dir: f.out, json: f.json, details: f.details, explain: f.explain, plots: f.plots}
 	if f.costs {
 		plan.output.costs, plan.output.models = judgedVariants(inv, f, cfg), variant
 	}

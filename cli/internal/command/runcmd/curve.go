@@ -48,7 +48,7 @@ func olderThreads(threads []int, begun []result.Row, quick bool) []int {
 // workload gets them. Unless planCurve has saved time for them, they must fit in the stage's budget.
 func (p *runPlan) addStoreCurve(quick bool) {
 	store, threads := *p.store, p.workloads.Threads
-	if len(threads) < 3 {
+	if len(threads) < 3 || threads[1] > len(store.CPUs) { // a curve ends at the number of CPUs
 		return
 	}
 	store.Curve = slices.DeleteFunc(slices.Clone(threads), func(n int) bool {
@@ -67,5 +67,7 @@ func (p *runPlan) addStoreCurve(quick bool) {
 	}
 	if len(p.workloads.Curve) > 0 || harness.LeastBudget(store) <= store.Budget {
 		*p.store = store
+	} else if p.workloads.Slices == 0 && !quick {
+		p.notes = append(p.notes, "the store gets no scaling curve in so little time: give a longer -duration")
 	}
 }

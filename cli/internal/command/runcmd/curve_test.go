@@ -2,15 +2,19 @@ package runcmd
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/limits"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/test/scorecardtest"
 )
 
 func TestCurveOnEveryMachine(t *testing.T) {
@@ -54,10 +58,15 @@ func TestWhatHasACurve(t *testing.T) {
 		"":                             "[1 2 4 16] [1 2 4 16 64 256] 3",
 		"-quick":                       "[1 2 4 16] [1 2 4 16 64 256] 1",
 		"-threads 1,8,128,512":         "[1 8] [1 8 256 512] 3",
+		"-threads 1,65,66":             "[] [66 256] 3",
 		"-threads 1,8":                 "[] [8 256] 3",
 		"-threads 1,8,32 -duration 1s": "[] [32 256] 3",
 	} {
-		s := planWithin(t, machineOf(64, 2), limits.Limits{}, args, result.Run{}).store
+		p := planWithin(t, machineOf(64, 2), limits.Limits{}, args, result.Run{})
+		if strings.Contains(fmt.Sprint(p.notes), "no scaling curve") != strings.Contains(args, "-duration") {
+			t.Errorf("%q: notes %q", args, p.notes)
+		}
+		s := p.store
 		if got := fmt.Sprint(s.Curve, s.Threads, len(wanted(s, 1))); got != want {
 			t.Errorf("%q: the store has %s, want %s", args, got, want)
 		}
@@ -78,5 +87,17 @@ func TestLateFinalKeepsItsReserve(t *testing.T) {
 		if s.planFinal(&cfg, -time.Minute); (cfg.Budget == s.plan.final.Budget) != reserves {
 			t.Errorf("%q: the final gets %v of %v", args, cfg.Budget, s.plan.final.Budget)
 		}
+	}
+}
+
+func TestDetailsShowTheWholeCurve(t *testing.T) {
+	r, out := scorecardtest.Machine(4), new(strings.Builder)
+	p := &runPlan{workloads: new(harness.Config), output: runOutput{details: true}}
+	if err := printRun(commandtest.Invocation(out, nil), p, r.Without(r.Variants()[2:]), nil, nil); err != nil {
+		t.Fatal(err)
+	}
+	curve := regexp.MustCompile(`tpc-b +×\S+ with 2, ×\S+ with 3, ×\S+ with 4`)
+	if !curve.MatchString(out.String()) || strings.Contains(out.String(), "3 THREADS") {
+		t.Error(out)
 	}
 }

@@ -150,6 +150,9 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, exclud
 			err = render.Responses(inv.Out, stage.Of(r))
 		}
 	}
+	if err == nil && out.details {
+		err = render.Scaling(inv.Out, scorecard.StoreCurve(r))
+	}
 	if err == nil && out.explain {
 		err = render.Explanation(inv.Out, r)
 	}
@@ -166,7 +169,7 @@ func conclusion(out runOutput, r *result.Run, answer, excluded []string) (text s
 			text += "\n" + s.Text(nil)
 		}
 		for _, stage := range result.StoreStages() {
-			if s := summary.New(stage.Of(r)); s != nil && out.details && !stage.Responses {
+			if s := summary.New(stage.Of(r)); s != nil && out.details && !stage.Responses && stage.Name != curveStage {
 				text += "\nTHE " + strings.ToUpper(stage.Title) + "\n" + s.Text(nil)
 			}
 		}

@@ -20,7 +20,7 @@ import (
 const clients, clientRate = 64, 100_000
 
 // The names of result.StoreStages.
-const storeStage, clientsStage, finalStage = "store", "clients", "final"
+const storeStage, curveStage, clientsStage, finalStage = "store", "curve", "clients", "final"
 
 // planStore adds the stages on the store, and takes their time from the workloads.
 func (p *runPlan) planStore(f *runFlags) {
