@@ -12,6 +12,8 @@ const (
 	readingPeriod = 10 * time.Millisecond
 	// A longer gap between readings counts only this much: the process may have been suspended.
 	longestGap = 250 * time.Millisecond
+	// Running workers leave at most two periods between readings.
+	shortestPause = 3 * readingPeriod
 )
 
 // A monitor follows the heap and the horizon. The workers take its readings, because another
@@ -22,6 +24,8 @@ type monitor struct {
 	mu    sync.Mutex    // never held across a call of the manager
 	now   time.Duration // the sum of the gaps between readings; the times below are on this clock
 	peaks [intervals]peak
+
+	paused time.Duration // the part of now in gaps of at least shortestPause
 
 	// While a call for the horizon is running, the next one begins only at nextCall. If the calls
 	// are slow, all workers would otherwise end up in one, and the manager could catch up.
@@ -103,7 +107,9 @@ func (m *monitor) lag(r *run, next core.Xid) int64 {
 func (m *monitor) advance(gap time.Duration) (now time.Duration, call bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.now += gap
+	if m.now += gap; gap >= shortestPause {
+		m.paused += gap
+	}
 	if call = m.now >= m.nextCall; call {
 		m.nextCall = m.now + longestGap
 	}

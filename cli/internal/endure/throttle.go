@@ -7,8 +7,7 @@ import (
 	"xidlab/harness/pin"
 )
 
-// A CPUTime has two totals of this process. A quota, a stop signal or another process makes Got fall behind
-// Wanted. A manager that blocks its callers does not, because the Go scheduler then leaves its processors idle.
+// A CPUTime has two totals of this process. A quota, a stop signal or another process makes Got fall behind Wanted.
 type CPUTime struct {
 	Wanted time.Duration // the elapsed time for which the processors of the Go scheduler were not idle
 	Got    time.Duration // the CPU time by the kernel's count, or pin.Unknown
@@ -22,11 +21,12 @@ func ReadCPUTime() CPUTime {
 	return CPUTime{Wanted: time.Duration(seconds * float64(time.Second)), Got: pin.ProcessUsage().CPU}
 }
 
-// A process with fullShare counts as not throttled, since waking a thread takes some time on an idle machine too.
+// A process with fullShare of the wanted CPU time counts as not throttled.
 const fullShare, leastShare = 0.9, 0.001
 
-// watchCPU returns a function that tells which share of the wanted CPU time the process has since lost.
-// That is 0 unless the process is known to have been throttled.
+// watchCPU returns a function that tells, after the workers have ended, which share of its time the process has lost
+// to throttling. That needs two signs: CPU time is missing, and all workers paused at once. Either alone can be the
+// manager's fault. A contended lock loses CPU time while its threads wake up, and a slow call can block all workers.
 func (r *run) watchCPU() (lost func() float64) {
 	if r.CPUTime == nil {
 		return func() float64 { return 0 }
@@ -38,6 +38,6 @@ func (r *run) watchCPU() (lost func() float64) {
 		if now.Got == pin.Unknown || got >= fullShare*wanted {
 			return 0
 		}
-		return 1 - max(got/wanted, leastShare)
+		return min(1-max(got/wanted, leastShare), float64(r.monitor.paused)/float64(max(r.monitor.now, 1)))
 	}
 }

@@ -8,6 +8,13 @@ import (
 	"xidlab/harness/pin"
 )
 
+// A pausingClock advances in steps of 50 ms, as the time of a throttled process does.
+type pausingClock struct{ *model }
+
+func (c pausingClock) Now() int64 {
+	return int64(time.Duration(c.model.Now()).Truncate(50 * time.Millisecond))
+}
+
 func TestLimitsAreNotTheManagersFault(t *testing.T) {
 	stalls := func() *model { return &model{horizon: func(x core.Xid) core.Xid { return x - x%5000 }} } // for 200 ms
 	backlog := func(bytes int64) *model {
@@ -24,9 +31,12 @@ func TestLimitsAreNotTheManagersFault(t *testing.T) {
 		*model
 		percent                         time.Duration // of the wanted CPU time
 		lowered, stalls, grows, limited bool
+		neverPauses                     bool
 	}{
 		"throttled":              {model: stalls(), percent: 40, limited: true},
 		"too little throttled":   {model: stalls(), percent: 70, stalls: true},
+		"a contended lock":       {model: stalls(), percent: 40, neverPauses: true, stalls: true},
+		"slow calls":             {model: stalls(), percent: 100, stalls: true},
 		"unknown CPU time":       {model: stalls(), percent: pin.Unknown, stalls: true},
 		"throttled, but healthy": {model: new(model), percent: 6},
 		"throttled and behind":   {model: &model{horizon: func(x core.Xid) core.Xid { return x / 100 }}, limited: true},
@@ -38,6 +48,9 @@ func TestLimitsAreNotTheManagersFault(t *testing.T) {
 	} {
 		cfg := c.config()
 		cfg.Length, cfg.StallLimit, cfg.CapLowered = 12_000*step, 100*time.Millisecond, c.lowered
+		if !c.neverPauses {
+			cfg.Clock = pausingClock{c.model}
+		}
 		cfg.CPUTime = func() CPUTime {
 			now := time.Duration(c.Now())
 			if c.percent == pin.Unknown {
@@ -54,6 +67,7 @@ func TestLimitsAreNotTheManagersFault(t *testing.T) {
 func TestExcusedStallIsNotSteady(t *testing.T) {
 	m := &model{horizon: func(x core.Xid) core.Xid { return x - x%40_000 }}
 	cfg := m.config()
+	cfg.Clock = pausingClock{m}
 	cfg.CPUTime = func() CPUTime { return CPUTime{Wanted: time.Duration(m.Now()), Got: time.Duration(m.Now() / 4)} }
 	if e := mustRun(t, cfg); e.Stalls || !e.Short {
 		t.Errorf("%+v", e)
