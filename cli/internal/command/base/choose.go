@@ -100,6 +100,9 @@ func ChosenCPUs(list string, top pin.Topology) ([]int, error) {
 	if err != nil {
 		return nil, fmt.Errorf("-cpus: %w", err)
 	}
+	if len(ids) == 0 {
+		return nil, fmt.Errorf("-cpus %q names no CPU: write it like 0-3,8", list)
+	}
 	for _, id := range ids {
 		if !slices.Contains(order, id) {
 			return nil, fmt.Errorf("-cpus %s: CPU %d does not exist or is not allowed to this process, which may use %s", list, id, pin.FormatCPUList(slices.Sorted(slices.Values(order))))
