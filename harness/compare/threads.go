@@ -24,6 +24,9 @@ func changedDefaults(a, b *result.Run) map[point]bool {
 		return changed
 	}
 	for r, other := range map[*result.Run]*result.Run{a: b, b: a} {
+		if other.Partial {
+			continue // it may lack a count because it was interrupted, or because a case failed
+		}
 		counts := map[point][]int{}
 		for _, row := range other.Measured() {
 			at := point{workload: row.FullName(), mode: row.Mode()}

@@ -50,6 +50,15 @@ func TestOwnThreadsOfAnOlderRunAreMissing(t *testing.T) {
 	}
 }
 
+func TestThreadsOfAPartialRunAreMissing(t *testing.T) {
+	b := onEightCPUs(&result.RunFacts{Procs: 8, Thinned: true}, map[string][]int{"txn": {1}})
+	b.Partial = true
+	c, err := Runs(onEightCPUs(nil, map[string][]int{"txn": {1, 8}}), b, Options{Confidence: 0.95})
+	if err != nil || len(c.OnlyA) != 1 {
+		t.Errorf("%v: %+v", err, c)
+	}
+}
+
 func TestFewerCPUsAreNoSlowdown(t *testing.T) {
 	for procs, want := range map[int][]string{
 		8: nil, 2: {"Txn/variant=epoch/threads=9", "YcsbA/variant=epoch/threads=2"},
