@@ -21,7 +21,7 @@ func Confine(cpus []int) (undo func(), err error) {
 }
 
 // setAffinity sets the mask of each thread. A new thread inherits the mask of its creator, which may still have
-// had the old one. So the threads are listed again until no new one appears.
+// had the old one. So the threads are listed again until no new one has another mask.
 func setAffinity(cpus []int) error {
 	var set unix.CPUSet
 	for _, id := range cpus {
@@ -36,7 +36,8 @@ func setAffinity(cpus []int) error {
 		}
 		for _, thread := range threads {
 			id, err := strconv.Atoi(thread.Name())
-			if err == nil {
+			var has unix.CPUSet
+			if err == nil && (unix.SchedGetaffinity(id, &has) != nil || has != set) {
 				done[id], err = true, unix.SchedSetaffinity(id, &set)
 			}
 			if err != nil && !errors.Is(err, unix.ESRCH) { // the thread may have ended
