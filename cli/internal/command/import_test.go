@@ -96,7 +96,6 @@ func TestImportWithoutTemporaryFolder(t *testing.T) {
 	testfile.Write(t, log, "message\n"+statement+strings.Repeat("x", 9<<20)+"\n")
 	t.Setenv("TMPDIR", filepath.Join(dir, "missing"))
 	t.Setenv("TMP", filepath.Join(dir, "missing"))
-	t.Setenv("TMP", filepath.Join(dir, "missing"))
 	if code, _, said := command(t, "import", log, "-dump"); code != exit.OK {
 		t.Errorf("exit code %d: %s", code, said)
 	}
