@@ -20,7 +20,11 @@ import (
 //     its owner only until the owner finishes. Its Bound is at most MaxXid+1, and its InProgress may fail.
 //
 // Xids are unique. Neither an xid nor a stamp is None or above MaxXid. A SessionManager may also be
-// a [Lagger] or a [Limiter], and may have a method Close.
+// a [Lagger], a [Limiter] or a [GuardLister], and may have a method Close.
+//
+// A session with a method ToleratesStaleMarks() lets a reader do without the latch. The reader may then look up a mark
+// that was replaced or removed meanwhile, and discards that answer. Such a lookup must return without an error, and
+// must not change any other answer.
 type SessionManager interface {
 	// Open returns a new session. It is safe for concurrent use. writeBack must not be nil.
 	Open(writeBack func(x, stamp Xid)) Session

@@ -18,7 +18,7 @@
 // reports as the reason of a skip. A [core.Limiter] skips the checks that exceed its
 // limit. Each manager that has a method Close is closed. A [core.SessionsOnly] gets only the layer
 // "SessionsOnly", which is sequential; xbench check and xbench explore test its concurrency.
-// A [core.Sequencer] of either kind also gets the layer "Sequencer".
+// A [core.Sequencer] of either kind also gets the layer "Sequencer", and a [core.GuardLister] the layer "GuardLister".
 //
 // The suite cannot prove that every interleaving is correct. The stress layer sees only those that
 // the machine happens to produce; with the sim build tag it perturbs the scheduler to see more.

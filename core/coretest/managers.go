@@ -85,6 +85,9 @@ func suiteFor(newManager func() core.Manager) (capabilities, []layer) {
 	if core.SequencerOf(m) != nil {
 		optional = []layer{{"Sequencer", sequencing, true}}
 	}
+	if core.GuardListerOf(m) != nil {
+		optional = append(optional, layer{"GuardLister", listing, true})
+	}
 	if _, only := core.AsSessionsOnly(m); only {
 		return 0, slices.Concat(sessionsOnlyLayers, optional)
 	}

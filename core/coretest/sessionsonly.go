@@ -17,6 +17,7 @@ var sessionsOnlyLayers = []layer{{"SessionsOnly", []check{
 		for seed := range t.times(300) {
 			newMarkTrial(t, t.open(), 1+seed%4).play(uint64(seed), 60)
 		}
+		askStaleMarks(t)
 	}},
 	{"old guards keep their answers during many commits", 0, func(t *trial) {
 		m := newMarkTrial(t, t.m, 4)

@@ -21,3 +21,14 @@ func (m *Manager) OldestCSN() uint64 {
 	}
 	return oldest
 }
+
+// Lists implements [core.GuardLister].
+func (m *Manager) Lists(outer core.GuardLister) bool { return outer == m }
+
+// GuardCSNs implements [core.GuardLister].
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	for _, v := range m.guards {
+		csns = append(csns, v.at)
+	}
+	return csns, m.now
+}

@@ -120,3 +120,6 @@ func (*session) RolledBack(core.Xid, uint64) (bool, error) { return false, nil }
 func (*session) InProgress(_, _ core.Xid, _ uint64) (core.XidSet, error) {
 	return nil, errors.ErrUnsupported
 }
+
+// ToleratesStaleMarks lets the store read without a latch; see [core.SessionManager].
+func (*session) ToleratesStaleMarks() {}

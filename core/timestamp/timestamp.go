@@ -12,6 +12,12 @@ import (
 // Commit timestamps lie between 1 and 2^59 - 1.
 //
 // It may also have the methods of a [core.Lagger] or a [core.Limiter], and a method Close.
+//
+// With this optional method, the store also removes the versions between two readers; see [core.GuardLister]:
+//
+//	ListReaders() (timestamps []uint64, from uint64)
+//
+// Every current or future reader must have a timestamp that is in the new slice, or is at least from.
 type Engine interface {
 	// StartRead registers a reader, which sees exactly the commits with a timestamp of at most ts. These must
 	// include every Commit that has returned, and each of them must have finished its apply.
@@ -56,6 +62,23 @@ func (m *manager) Horizon() core.Xid { return core.Xid(min(m.engine.Discardable(
 
 // Adapted lets xbench examine what a package's New has returned.
 func (m *manager) Adapted() Engine { return m.engine }
+
+// A lister is an Engine with the optional method.
+type lister interface {
+	ListReaders() (timestamps []uint64, from uint64)
+}
+
+func (m *manager) Lists(outer core.GuardLister) bool {
+	_, ok := m.engine.(lister)
+	return ok && outer == m
+}
+
+func (m *manager) GuardCSNs() (csns []uint64, from uint64) {
+	if l, ok := m.engine.(lister); ok {
+		return l.ListReaders()
+	}
+	return nil, m.engine.Discardable()
+}
 
 func (m *manager) HorizonLags() bool {
 	l, ok := m.engine.(core.Lagger)

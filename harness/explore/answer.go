@@ -114,6 +114,8 @@ func (a *answer) text(op opcode) string {
 		return nameXid(a.x)
 	case opPinCount, opPruneAborted, opCommitCSN, opOldestCSN:
 		return fmt.Sprint(uint64(a.x))
+	case opGuardCSNs:
+		return fmt.Sprintf("%d and all from %d on", []core.Xid(a.set), uint64(a.x))
 	case opSnapshot, opWithOwner, opRetain, opRetainSnapshot, opBeginSerializable:
 		switch {
 		case a.refused.kind != noError:

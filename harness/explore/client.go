@@ -237,6 +237,8 @@ func (c *client) do(st *step, a *answer) {
 		a.x = c.commitCSN(nil, st)
 	case opOldestCSN:
 		a.x = core.Xid(core.SequencerOf(c.m).OldestCSN())
+	case opGuardCSNs:
+		c.listGuards(a)
 	case opPin:
 		a.refused = refusalOf(c.m.(core.Pinner).Pin(c.xid(st, c.xids, 0)))
 	case opUnpin:

@@ -44,7 +44,7 @@ func closeManager(m core.Manager) bool {
 func (m specimen) lacks(s *script) []string {
 	lacks := m.have.lacks(s.needs)
 	if m.sessionsOnly {
-		if lacks = m.have.lacks(s.needs & tellsCSNs); !s.onlySessions() {
+		if lacks = m.have.lacks(s.needs & knowsCSNs); !s.onlySessions() {
 			lacks = []string{format.PlainCalls}
 		}
 	}
@@ -92,7 +92,7 @@ func Operations(open func() core.Manager) (names []string, err error) {
 	m, err := examineNew(open)
 	for op, o := range operations {
 		supported := o.needs&^m.have == 0
-		if m.sessionsOnly && o.needs != tellsCSNs {
+		if m.sessionsOnly && o.needs&knowsCSNs == 0 {
 			supported = slices.Contains(sessionsOnlyOps, opcode(op))
 		}
 		if supported {

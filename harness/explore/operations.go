@@ -46,6 +46,7 @@ const (
 	opCommitSerializable
 	opCommitCSN
 	opOldestCSN
+	opGuardCSNs
 	opcodes
 )
 
@@ -96,6 +97,7 @@ var operations = [opcodes]operation{
 	opCommitSerializable:   {"CommitSerializable", "xm*", 0, serializes},
 	opCommitCSN:            {"CommitCSN", "x", 0, tellsCSNs},
 	opOldestCSN:            {"OldestCSN", "", 0, tellsCSNs},
+	opGuardCSNs:            {"GuardCSNs", "", 0, listsGuards},
 }
 
 // isHorizon reports whether the answer depends on whether anything else runs.
@@ -140,11 +142,14 @@ const (
 	groups
 	serializes
 	tellsCSNs
+	listsGuards
+
+	knowsCSNs = tellsCSNs | listsGuards // a manager with only sessions can have these
 )
 
 var capabilityNames = []string{
 	"Retainer", "Pinner", "Pruner", "Recoverer", "Checkpointer", "KeyReserver", "GroupCommitter",
-	"Serializer", "Sequencer",
+	"Serializer", "Sequencer", "GuardLister",
 }
 
 // traits are what the managers of an exploration have in common.
@@ -194,6 +199,7 @@ func capabilitiesOf(m core.Manager) (c capability) {
 	_, ok = m.(core.Serializer)
 	note(ok, serializes)
 	note(core.SequencerOf(m) != nil, tellsCSNs)
+	note(core.GuardListerOf(m) != nil, listsGuards)
 	return c
 }
 

@@ -39,7 +39,7 @@ import (
 //	BeginSerializable(x)  RecordRead(x, a[1])  RecordCollectionRead(x, a)
 //	RecordVaultRead(x, v[t/*])  WouldBeDangerous(x, a[1], v[t/k], ...)
 //	CommitSerializable(x, a[1], v[t/k], ..., y, ...)
-//	CommitCSN(x)  OldestCSN
+//	CommitCSN(x)  OldestCSN  GuardCSNs
 //
 // Scan asks the same question as Includes, but calls core.VisibleBatch on a row that
 // x created. PruneAborted without a bound prunes all that it can. Insert and Delete
@@ -47,7 +47,7 @@ import (
 // every version of the key, and adds a version created by x if none reserves it.
 // Delete makes x the deleter of the version that reserves it. The arguments of
 // CommitSerializable after x are its writes and its released savepoints. The results of
-// CommitCSN and OldestCSN are compared with the guards that the program does not release.
+// CommitCSN, OldestCSN and GuardCSNs are compared with the guards that the program does not release.
 //
 // A prefix such as c. sends an operation through the [core.Session] of that name:
 //

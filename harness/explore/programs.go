@@ -47,6 +47,14 @@ var plainPrograms = []Program{
 		About: "a snapshot reads its xmax too early, while a Begin runs that allocates no log segment"},
 	{Name: "owner-present", Text: "x=Begin s=Snapshot(x); Rollback(x) || t=Snapshot Includes(s, x) InProgress(t)",
 		About: "a snapshot's owner still appears active after another snapshot has seen it finish"},
+	{Name: "owner-watched", Text: "x=Begin Begin s=Snapshot(x) a=Snapshot Includes(a, x) AllocateCommitted b=Snapshot Includes(b, x); Rollback(x) || t=Snapshot Includes(s, x) InProgress(t)", Asked: true,
+		About: "the same for an owner that two other snapshots have looked up"},
+	{Name: "watched", Text: "x=Begin a=Snapshot Includes(a, x) AllocateCommitted b=Snapshot Includes(b, x); Commit(x) || s=Snapshot Includes(s, x); Includes(s, x)",
+		About: "a snapshot changes its answer for a transaction that earlier snapshots have looked up"},
+	{Name: "watched-late", Text: "x=Begin a=Snapshot Includes(a, x) AllocateCommitted; Commit(x) || b=Snapshot Includes(b, x) s=Snapshot Includes(s, x); Includes(b, x) Includes(s, x)",
+		About: "the same if the second lookup overtakes the commit"},
+	{Name: "watched-slow", Text: "x=Begin a=Snapshot Includes(a, x) AllocateCommitted b=Snapshot; CommitGroup(x) || Includes(b, x) AllocateCommitted s=Snapshot Includes(s, x); Includes(s, x)",
+		About: "the same if that lookup makes the commit retry"},
 	{Name: "low", Text: "AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted x=Begin Begin y=Begin; Snapshot || s=Snapshot || Commit(y) Commit(x); Includes(s, x) Includes(s, y)",
 		About: "a snapshot uses the xmin of a later snapshot"},
 	{Name: "low-guard", Text: "AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted x=Begin Begin y=Begin; Snapshot || g=Retain || Commit(y) Commit(x); Includes(g, x) Includes(g, y)",
@@ -459,6 +467,10 @@ var plainPrograms = []Program{
 		About: "a snapshot whose status words were reused gives a wrong answer instead of ErrTooOld"},
 	{Name: "reuse-owner", Text: "x=Begin s=Snapshot(x) Rollback(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; AllocateCommitted || Includes(s, x)",
 		About: "an aborted owner becomes visible after its status word is reused"},
+	{Name: "reuse-owner-open", Text: "x=Begin s=Snapshot(x) Rollback(x)" + fourCommits + ";" + twoLateBegins + " || Includes(s, x)",
+		About: "an aborted owner becomes visible because an open transaction has reused its status word"},
+	{Name: "reuse-taken-open", Text: "x=Begin" + fourCommits + " Commit(x) g=Retain;" + twoLateBegins + " || Includes(g, x)",
+		About: "a guard pushes a reused status word that belongs to an open transaction"},
 	{Name: "reuse-status", Text: "x=Begin Rollback(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted || Status(x)",
 		About: "Status reads a status word that has been reused for another xid"},
 	{Name: "reuse-status-active", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; Rollback(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted || Status(x)",
@@ -644,3 +656,10 @@ func Find(nameOrText string) (Program, error) {
 	}
 	return Program{Text: s.String()}, nil
 }
+
+// With segments of four xids, one of the late Begins reuses the status word of xid 1.
+const (
+	threeCommits  = " AllocateCommitted AllocateCommitted AllocateCommitted"
+	fourCommits   = threeCommits + " AllocateCommitted"
+	twoLateBegins = threeCommits + " Begin" + threeCommits + " Begin"
+)

@@ -16,25 +16,39 @@ func (c *client) commitCSN(s core.Session, st *step) core.Xid {
 	return core.Xid(core.SequencerOf(c.m).CommitCSN(s, c.xid(st, c.xids, 0)))
 }
 
-// checkCSNs panics if a result of CommitCSN or OldestCSN contradicts a guard.
+// listGuards puts the list into a.set, and the CSN from which all are possible into a.x.
+func (c *client) listGuards(a *answer) {
+	csns, from := core.GuardListerOf(c.m).GuardCSNs()
+	listed := make([]core.Xid, len(csns))
+	for i, csn := range csns {
+		listed[i] = core.Xid(csn)
+	}
+	slices.Sort(listed)
+	a.x, a.set = core.Xid(from), slices.Compact(listed)
+}
+
+// checkCSNs panics if a result of CommitCSN, OldestCSN or GuardCSNs contradicts a guard.
 func (c *client) checkCSNs() {
-	if c.needs&tellsCSNs == 0 {
+	if c.needs&knowsCSNs == 0 {
 		return
 	}
 	c.eachAnswer(func(retain *step, a *answer) {
 		if operations[retain.op].gives == guard && a.refused.kind == noError && c.alwaysGuarded(retain) {
-			c.eachAnswer(func(st *step, a *answer) { c.checkCSN(retain, st, uint64(a.x)) })
+			c.eachAnswer(func(st *step, a *answer) { c.checkCSN(retain, st, a) })
 		}
 	})
 }
 
-func (c *client) checkCSN(retain, st *step, csn uint64) {
-	snap := c.snaps[retain.dst].WithOwner(core.None)
+func (c *client) checkCSN(retain, st *step, a *answer) {
+	csn, snap := uint64(a.x), c.snaps[retain.dst].WithOwner(core.None)
 	_, _, _, _, at := snap.Parts()
 	switch {
 	case st.op == opOldestCSN && csn > at:
 		panic(sched.Breach(fmt.Sprintf("OldestCSN returned %d, but the live guard of %s has the CSN %d",
 			csn, c.text(retain), at)))
+	case st.op == opGuardCSNs && csn > at && !slices.Contains(a.set, core.Xid(at)):
+		panic(sched.Breach(fmt.Sprintf("GuardCSNs returned %s, but the live guard of %s has the CSN %d",
+			a.text(st.op), c.text(retain), at)))
 	case st.op == opCommitCSN && csn != 0 && snap.Includes(c.xid(st, c.xids, 0)) != (csn <= at):
 		panic(sched.Breach(fmt.Sprintf("%s returned %d, and the guard of %s has the CSN %d, but Includes is %v",
 			c.call(st), csn, c.text(retain), at, csn > at)))
@@ -81,4 +95,19 @@ var csnPrograms = []Program{
 		About: "OldestCSN takes the guard that was registered first for the oldest"},
 	{Name: "csn-handover", Text: "g=Retain AllocateCommitted; h=RetainSnapshot(g) Release(g) || OldestCSN",
 		About: "OldestCSN misses a snapshot that moves from one guard to another"},
+
+	{Name: "list-guard", Text: "x=c.Begin; g=d.Retain || c.Commit(x) GuardCSNs",
+		About: "the list lacks a guard that is captured but not yet published"},
+	{Name: "list-reopen", Text: "w=c.Retain c.Release(w); g=c.Retain || x=d.Begin d.Commit(x) GuardCSNs",
+		About: "a session reuses its last slot or snapshot after a list has left it out"},
+	{Name: "list-scan", Text: "x=c.Begin; GuardCSNs || g=d.Retain c.Commit(x)",
+		About: "GuardCSNs reads the clock after it has scanned the guards"},
+	{Name: "list-between", Text: "x=c.Begin; g=d.Retain || c.Commit(x) y=c.Begin c.Commit(y) GuardCSNs",
+		About: "the list has a lower bound in place of the CSN of a new guard"},
+	{Name: "list-beside-old", Text: "o=e.Retain x=c.Begin c.Commit(x) y=c.Begin; g=d.Retain || c.Commit(y) GuardCSNs",
+		About: "beside an old guard, the list lacks one that registers during the call"},
+	{Name: "list-plain", Text: "x=Begin; g=Retain || Commit(x) GuardCSNs",
+		About: "the list lacks a guard of a plain Retain that registers during the call"},
+	{Name: "list-handover", Text: "f=Retain g=Retain Release(f) AllocateCommitted; h=RetainSnapshot(g) Release(g) || GuardCSNs",
+		About: "the list lacks a snapshot that moves from one guard to another"},
 }

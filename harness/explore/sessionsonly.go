@@ -29,7 +29,7 @@ func (s *script) onlySessions() bool {
 		for _, st := range steps {
 			session := st.via.session
 			switch {
-			case st.op == opOldestRequired, st.op == opOldestCSN:
+			case st.op == opOldestRequired, st.op == opOldestCSN, st.op == opGuardCSNs:
 				continue
 			case st.op == opIncludes || st.op == opScan:
 				if st.args[1].v >= 0 {

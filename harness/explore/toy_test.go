@@ -275,6 +275,10 @@ func (m *toy) CommitSerializable(x core.Xid, w core.Writes, subs ...core.Xid) er
 func (m *toy) Sequences(outer core.Sequencer) bool { return outer == m }
 func (m *toy) OldestCSN() uint64                   { defer m.hold()(); return m.Manager.OldestCSN() }
 
+func (m *toy) Lists(outer core.GuardLister) bool { return outer == m }
+
+func (m *toy) GuardCSNs() ([]uint64, uint64) { defer m.hold()(); return m.Manager.GuardCSNs() }
+
 func (m *toy) CommitCSN(s core.Session, x core.Xid) uint64 {
 	defer m.hold()()
 	return m.Manager.CommitCSN(s, x)

@@ -88,6 +88,7 @@ var Operations = []Operation{
 	}},
 	{"OldestRequired", Has[core.Retainer], direct(func(f *Fixture) { f.OldestRequired() })},
 	{"OldestCSN", hasCSNs, direct(func(f *Fixture) { core.SequencerOf(f.Manager).OldestCSN() })},
+	{"GuardCSNs", listsGuards, direct(func(f *Fixture) { core.GuardListerOf(f.Manager).GuardCSNs() })},
 	{"CommitCSN", hasCSNs, with(some, func(f *Fixture, x core.Xid) { core.SequencerOf(f.Manager).CommitCSN(nil, x) })},
 
 	{"Pin", Has[core.Pinner], with(some, func(f *Fixture, x core.Xid) { f.Must(f.Pin(x)) })},
@@ -136,5 +137,7 @@ var Operations = []Operation{
 		return func() { f.Allow(core.ErrSerialization, f.CommitSerializable(x, Writes, subs...)) }
 	}},
 }
+
+func listsGuards(m core.Manager) bool { return core.GuardListerOf(m) != nil }
 
 func hasCSNs(m core.Manager) bool { return core.SequencerOf(m) != nil }

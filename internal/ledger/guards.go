@@ -3,6 +3,7 @@ package ledger
 import (
 	"container/heap"
 	"math"
+	"slices"
 )
 
 // Guards is the live guards of a manager. Those that arrive in the order of their
@@ -119,6 +120,15 @@ func (l *Guards[S]) Oldest() *Guard[S] {
 		return l.late[0]
 	}
 	return l.oldest
+}
+
+// All returns the guards in a new slice, in no particular order.
+func (l *Guards[S]) All() []*Guard[S] {
+	all := slices.Clone(l.late)
+	for g := l.oldest; g != nil; g = g.younger {
+		all = append(all, g)
+	}
+	return all
 }
 
 // Since returns the instant of the oldest guard, or one after everything.

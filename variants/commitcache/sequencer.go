@@ -23,3 +23,16 @@ func (m *Manager) OldestCSN() uint64 {
 	defer m.dbMutex.Unlock()
 	return min(m.published.Load(), m.snapshots.Read().guards.Since())
 }
+
+// Lists implements [core.GuardLister].
+func (m *Manager) Lists(outer core.GuardLister) bool { return outer == m }
+
+// GuardCSNs implements [core.GuardLister]. It copies the snapshot list, as a compaction of RocksDB does.
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	m.dbMutex.Lock() // as in OldestCSN
+	defer m.dbMutex.Unlock()
+	for _, g := range m.snapshots.Read().guards.All() {
+		csns = append(csns, g.At)
+	}
+	return csns, m.published.Load()
+}

@@ -10,7 +10,8 @@ import (
 // Commit commits x. It costs one CAS on the status word, and one on the logical clock if a snapshot was taken within the
 // clock's last 16 ticks. It retries only if another thread has changed the word.
 func (m *Manager) Commit(x core.Xid) error {
-	// This repeats finish. With a call instead, the workload txn takes 1.09 times as long on an AMD EPYC.
+	// This repeats the usual case of finish. With a call instead,
+	// the workload txn takes 1.09 times as long on an AMD EPYC.
 	if s := m.log.Cached(x); s.Has(x) {
 		c := m.log.Cell(s, x)
 		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
@@ -19,18 +20,24 @@ func (m *Manager) Commit(x core.Xid) error {
 			}
 		}
 	}
-	return m.finishSlow("commit", x, status.Committed)
+	return m.finish("commit", x, status.Committed)
 }
 
-// Rollback aborts x, at the cost of a Commit. An abort obtains a CSN too, so that a snapshot can tell
-// which transactions were in progress when it was taken.
+// Rollback aborts x, at the cost of a Commit and one more CAS of the status word (I21). An abort obtains a CSN too, so
+// that a snapshot can tell which transactions were in progress when it was taken.
 func (m *Manager) Rollback(x core.Xid) error { return m.finish("rollback", x, status.Aborted) }
 
 // finish commits or aborts x. op names the operation in an error.
 func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
 	if s := m.log.Cached(x); s.Has(x) { // fast path: one attempt of the commit step
 		c := m.log.Cell(s, x)
-		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+		if w := status.Word(c.Load()); w.Open() && !s.Reused() {
+			if w.NeedsFinishing(outcome) {
+				if !c.CompareAndSwap(uint64(w), uint64(w.Finishing())) {
+					return m.finishSlow(op, x, outcome)
+				}
+				w = w.Finishing()
+			}
 			if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
 				return nil
 			}
@@ -91,6 +98,9 @@ func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word
 	for w.Unfinished() && !s.Reused() && w.State() != status.Registered {
 		if w.Linked() {
 			m.helpGroup(c, w)
+			w = status.Word(c.Load())
+		} else if w.NeedsFinishing(outcome) {
+			c.CompareAndSwap(uint64(w), uint64(w.Finishing()))
 			w = status.Word(c.Load())
 		} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
 			return true

@@ -67,7 +67,7 @@
 //
 // # Progress
 //
-// Pin, Unpin, PruneAborted, ObserveCommitted and RetainSnapshot take the maintenance mutex. Release
+// Pin, Unpin, PruneAborted, ObserveCommitted, RetainSnapshot and GuardCSNs take the maintenance mutex. Release
 // waits for it only while new guards keep a PruneAborted retrying. Serializable transactions take
 // the locks of package ssi. Everything else is lock-free, including compaction of the log.
 //
@@ -77,7 +77,7 @@
 // with the argument for it and the invariants that it keeps. The code cites these by number.
 //
 //	clock      I3                               issues CSNs
-//	status     I1, I2, I12                      status words, the commit step and the push
+//	status     I1, I2, I12, I21, I22            status words, the commit step and the push
 //	allocator  I11                              hands out blocks of xids
 //	guards     I7, I15, I20                     the slots of registered snapshots
 //	prunes     I10                              which aborts are pruned, and when

@@ -13,7 +13,7 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 	d := m.log.Current()
 	s := d.Segment(from)
 	if c := d.Cell(s, from); c != nil && d.Gapless() { // fast path: the previous result is still active
-		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
+		if w := status.Word(c.Load()); w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
 			return from, true
 		}
 	}

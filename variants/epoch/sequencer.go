@@ -21,3 +21,13 @@ func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
 
 // OldestCSN implements [core.Sequencer]. It reads the guards (I7) but not the log, so it seals no xid.
 func (m *Manager) OldestCSN() uint64 { return m.guards.Oldest() }
+
+// Lists implements [core.GuardLister].
+func (m *Manager) Lists(outer core.GuardLister) bool { return outer == m }
+
+// GuardCSNs implements [core.GuardLister]. It reads every guard slot, and takes the maintenance mutex.
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	m.maintenance.Lock() // otherwise RetainSnapshot could move a snapshot to a slot that the scan has passed
+	defer m.maintenance.Unlock()
+	return m.guards.List()
+}

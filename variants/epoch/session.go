@@ -9,7 +9,7 @@ import (
 
 // A session has its own cursor and its own guard slot, so it need not look for either. Neither is more than a hint: a
 // scan may seal the cursor's xids (I11) and evict the slot (see guards.Lease). So an idle session holds nothing back, and
-// the manager keeps no list of sessions. It commits with the same step as a plain call, status.Decide.
+// the manager keeps no list of sessions. It commits with the same step as a plain call; see status.Decide.
 //
 // A block of its own wastes xids if the session is mostly idle, or if scans seal the block early. So a new session, and
 // one whose block was sealed, first takes several blocks' worth of xids from the shared cursors. That bounds the waste
@@ -20,6 +20,7 @@ type session struct {
 	xid    core.Xid // None once the session has finished it
 	shared int      // how many more xids the session takes from the shared cursors
 	closed bool
+	ticks  bool // it has captured the logical clock since its last commit, so the next one must advance that
 	lease  guards.Lease
 	cursor allocator.Cursor
 	_      [120]byte
@@ -92,8 +93,14 @@ func (s *session) Commit() error {
 	m, x := s.m, s.xid
 	if seg := m.log.Cached(x); seg.Has(x) {
 		// Fast path. The word need not be loaded first: the CAS fails if another thread has changed it since Begin (I1).
-		if _, ok := status.Decide(m.log.Cell(seg, x), seg.Initial().Begun(), status.Committed, &m.clock); ok {
-			s.xid = core.None
+		c, begun, ok := m.log.Cell(seg, x), seg.Initial().Begun(), false
+		if !s.ticks {
+			_, ok = status.Decide(c, begun, status.Committed, &m.clock)
+		} else if c.Load() == uint64(begun) { // a failed attempt would advance the clock for nothing
+			ok = c.CompareAndSwap(uint64(begun), uint64(status.New(status.Committed, m.clock.Advance())))
+		}
+		if ok {
+			s.xid, s.ticks = core.None, false
 			return nil
 		}
 	}
@@ -125,6 +132,7 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 			if report {
 				m.guards.ReportAnnouncement()
 			}
+			s.ticks = !m.clock.IsHardware()
 			core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 			return snap, nil
 		}

@@ -29,7 +29,7 @@ type Manager struct {
 // A slot is one entry of the transaction table. It fills a pair of cache lines.
 type slot struct {
 	end  atomic.Uint64 // active, preparing, or the end timestamp during write-back
-	hold atomic.Uint64 // at most the first stamp that is invisible to the guard; 0 without a guard
+	hold atomic.Uint64 // at most the first stamp that is invisible to the guard, with the flag exact; 0 without one
 	last uint64        // the upper part of the slot's latest xid; only the slot's session uses it
 	_    [104]byte
 }
@@ -39,6 +39,9 @@ const (
 	active    = 0
 	preparing = 1<<64 - 1
 )
+
+// exact is set in a hold that is the guard's time plus one.
+const exact = 1 << 63
 
 // xidFlag is set in every xid and in no stamp. The clock would need centuries to reach it.
 const xidFlag = (core.MaxXid + 1) / 2
@@ -61,8 +64,24 @@ func (m *Manager) Horizon() core.Xid {
 	horizon := m.clock.Load() + 1 // first, so a guard that the scan misses reads a later time (I3)
 	for _, s := range m.slots.All() {
 		if hold := s.hold.Load(); hold != 0 {
-			horizon = min(horizon, hold)
+			horizon = min(horizon, hold&^exact)
 		}
 	}
 	return core.Xid(horizon)
+}
+
+// Lists implements [core.GuardLister].
+func (m *Manager) Lists(outer core.GuardLister) bool { return outer == m }
+
+// GuardCSNs implements [core.GuardLister]. It reads one word of every slot.
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	from = m.clock.Load() // first, as in Horizon
+	for _, s := range m.slots.All() {
+		if hold := s.hold.Load(); hold&exact != 0 {
+			csns = append(csns, hold&^exact-1)
+		} else if hold != 0 {
+			from = min(from, hold-1) // its Retain may have read any time from there on (I3)
+		}
+	}
+	return csns, from
 }

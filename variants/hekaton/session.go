@@ -57,6 +57,7 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 	}
 	s.own.hold.Store(s.m.clock.Load() + 1)
 	now := s.m.clock.Load() // after the hold is visible (I3)
+	atomic.StorePlain(&s.own.hold, (now+1)|exact)
 	s.Guarded = true
 	core.SetSnapshot(&snap, s, s.Xid, core.Xid(now+1), core.MaxXid+1, now)
 	return snap, nil
@@ -93,3 +94,6 @@ func (s *session) Lookup(x core.Xid, at uint64) (bool, error) {
 		sync.Yield()
 	}
 }
+
+// ToleratesStaleMarks lets the store read without a latch; see [core.SessionManager]. A lookup changes nothing.
+func (*session) ToleratesStaleMarks() {}

@@ -118,3 +118,7 @@ func (s *session) Lookup(x core.Xid, at uint64) (bool, error) {
 	}
 	return x <= c.lcb, nil
 }
+
+// ToleratesStaleMarks lets the store read without a latch; see [core.SessionManager]. What a lookup caches is true
+// of the worker, whichever mark it was asked about.
+func (*session) ToleratesStaleMarks() {}

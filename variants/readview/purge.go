@@ -31,16 +31,22 @@ func (m *Manager) horizon() core.Xid {
 func (m *Manager) oldestReader() contract.Reader {
 	views := m.views.Write()
 	for e := views.Oldest(); e != nil; e = views.Oldest() {
-		if v := e.State; v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext() {
-			return v.ids
-		}
-		if c := e.State.client; c == nil {
-			views.Remove(e)
-		} else if !c.evict() {
-			return c.view.ids
+		if !m.retire(e.State) {
+			return e.State.ids
 		}
 	}
 	return nil
+}
+
+// retire takes v off the list and reports true, unless v is open or can be reopened. It needs mutex.
+func (m *Manager) retire(v *view) bool {
+	if v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext() {
+		return false
+	}
+	if v.client != nil {
+		return v.client.evict()
+	}
+	return m.views.Write().Remove(&v.entry)
 }
 
 // PruneAborted implements [core.Pruner].

@@ -22,3 +22,18 @@ func (m *Manager) OldestCSN() uint64 {
 	}
 	return m.book.Now()
 }
+
+// Lists implements [core.GuardLister].
+func (m *Manager) Lists(outer core.GuardLister) bool { return outer == m }
+
+// GuardCSNs implements [core.GuardLister]. It takes the outdated closed views off the list, as a purge does.
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	for _, e := range m.views.Read().All() {
+		if !m.retire(e.State) {
+			csns = append(csns, e.At)
+		}
+	}
+	return csns, m.book.Now()
+}

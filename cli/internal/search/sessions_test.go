@@ -28,6 +28,25 @@ func TestSessionFamiliesPassCorrectEngines(t *testing.T) {
 	}
 }
 
+func TestListProgramsCheckAnEngine(t *testing.T) {
+	for _, bug := range []enginetest.Bug{"", enginetest.LateList} {
+		engine := enginetest.Options{Lists: true, Offset: 1 << 58, Bug: bug}
+		ran, found := 0, false
+		for _, p := range explore.Programs {
+			if strings.Contains(p.Text, "GuardCSNs") {
+				o, err := explore.Run(t.Context(), engine.New, p, sched.Config{Strategy: sched.DPOR})
+				if err != nil {
+					t.Fatal(err)
+				}
+				ran, found = ran+min(o.Stats.Executions, 1), found || o.Violation != nil
+			}
+		}
+		if ran < 5 || found != (bug != "") {
+			t.Errorf("with the bug %q, %d programs ran; a violation was found: %v", bug, ran, found)
+		}
+	}
+}
+
 func TestSessionFamiliesFindBugs(t *testing.T) {
 	for _, kind := range engineKinds {
 		for _, kind.Bug = range enginetest.Bugs {

@@ -19,6 +19,9 @@ const (
 	EarlyPublication Bug = "a commit is visible before it is applied"
 	LateClock        Bug = "the horizon reads the clock after the readers"
 	StaleCache       Bug = "the horizon is cached although a reader has just ended"
+
+	// LateList needs Options.Lists, and so is not among Bugs.
+	LateList Bug = "the list reads the clock after the readers"
 )
 
 // Bugs lists all of them.
@@ -27,13 +30,19 @@ var Bugs = []Bug{LateRegistration, LostReader, LostRelease, EarlyPublication, La
 // Options describe an engine. The zero value is a correct one with an exact horizon and no limit.
 type Options struct {
 	Bug       Bug
-	Lags      bool // Discardable returns the result of its previous call
-	OneWriter bool // Begin panics while another transaction is open
+	Lags      bool   // Discardable returns the result of its previous call
+	OneWriter bool   // Begin panics while another transaction is open
+	Lists     bool   // it has the method ListReaders
+	Offset    uint64 // of the timestamps, if it lists
 }
 
 // New returns the manager of a new engine.
 func (o Options) New() core.Manager {
-	m := timestamp.Adapt(&engine{Options: o, readers: []int{0}})
+	e := &engine{Options: o, readers: []int{0}}
+	m := timestamp.Adapt(e)
+	if o.Lists {
+		m = timestamp.Adapt(lister{e})
+	}
 	if o.OneWriter {
 		m = &oneWriter{SessionManager: m}
 	}

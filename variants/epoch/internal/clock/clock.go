@@ -23,9 +23,10 @@ const (
 // TestFastPathsAreInlined in package epoch checks the result.
 type Clock struct {
 	logical    logicalClock
+	_          [120]byte // otherwise, reading isHardware would fetch the contended line
 	hardware   hardwareClock
 	isHardware bool
-	_          [96]byte
+	_          [104]byte
 }
 
 // Init starts the logical clock.
@@ -50,6 +51,9 @@ func (c *Clock) Obtain() uint64 { return c.either((*logicalClock).obtain, (*hard
 func (c *Clock) ObtainAbove(snapshot uint64) uint64 {
 	return c.eitherAbove(snapshot, (*logicalClock).obtainAbove, (*hardwareClock).obtainAbove)
 }
+
+// Advance is Obtain for a caller that has captured a snapshot since its last commit. It needs the logical clock.
+func (c *Clock) Advance() uint64 { return c.logical.advance() }
 
 // Now returns a lower bound on the CSNs of all future snapshots.
 func (c *Clock) Now() uint64 { return c.either((*logicalClock).now, (*hardwareClock).obtain) }

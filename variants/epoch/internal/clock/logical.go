@@ -54,6 +54,17 @@ func (c *logicalClock) tick(w uint64) uint64 {
 	return t
 }
 
+// advance is obtain for a caller that expects to find the flag set. It moves the cache line once, whereas a load and
+// a CAS move it twice. I3: the new time is above every snapshot so far, whatever the flag says. A CAS that fails
+// because of it finds the time advanced, which capture, tick and fence allow for.
+func (c *logicalClock) advance() uint64 {
+	w := c.word.Add(2)
+	if w&1 == 0 { // set the flag while the line is here; under contention, the CAS of every capture would fail
+		c.word.CompareAndSwap(w, w|1)
+	}
+	return w >> 1
+}
+
 func (c *logicalClock) now() uint64 { return c.word.Load() >> 1 }
 
 // latestSnapshot returns t-1 while the flag is clear, because a commit may still obtain t.

@@ -30,7 +30,7 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 			break
 		}
 		w := status.Word(c.Load())
-		if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
+		if w.Open() || w.State() == status.Committed && w.CSN() > oldest {
 			return h
 		}
 		if w.State() != status.Committed {

@@ -7,7 +7,7 @@ import (
 )
 
 // Lookup reports whether the snapshot at csn sees x. For a finished x that takes a few loads. For an
-// unfinished one, the first reader with this CSN also pushes, so that the answer stays "no" (I1).
+// unfinished one, it may also push, so that the answer stays "no" (I1).
 func (d *Directory) Lookup(x core.Xid, csn uint64) (bool, error) {
 	if i := d.index(x); i < uint64(len(d.newest)) { // the method Recent, inlined by hand to save a branch
 		if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.array)) {
@@ -16,6 +16,10 @@ func (d *Directory) Lookup(x core.Xid, csn uint64) (bool, error) {
 				return true, nil // I13: if the array had been reused, the CSN would be larger
 			}
 			if d.invisible(x, w, csn) && !s.reused.Load() {
+				return false, nil
+			}
+			if w.State() == status.InProgress && !s.reused.Load() &&
+				d.log.words.PushLookup(&s.array[j], w, s.initial.Begun(), csn) { // I1
 				return false, nil
 			}
 		}
@@ -38,6 +42,8 @@ func (d *Directory) invisible(x core.Xid, w status.Word, csn uint64) bool {
 	switch w.State() {
 	case status.InProgress, status.Registered:
 		return w.CSN() >= csn // an earlier reader has pushed far enough
+	case status.Watched:
+		return true // I22
 	case status.Aborted:
 		return !d.prunes.MayCover(x)
 	}
@@ -116,6 +122,9 @@ func (l *Log) tooOld() error {
 // d if d does not cover x yet (see core.Snapshot.WithOwner), or if x's array was reused.
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 	l := d.log
+	if s := l.Cached(x); s.Has(x) && status.Word(l.Cell(s, x).Load()).Open() && !s.Reused() {
+		return false, nil // I21: no abort has its CSN yet, so no push is needed
+	}
 	for own := x < d.end() || d.gapAt(x) != nil; ; {
 		in := d
 		if !own {

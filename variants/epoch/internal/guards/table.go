@@ -187,6 +187,18 @@ func (t *Table) first(now uint64, scope scope) uint64 {
 	return min(csn, t.firstRetained(scope))
 }
 
+// List returns the CSNs of the guards below now, which it reads from the clock. A Retain that it misses has at least
+// that CSN. The caller holds the maintenance mutex.
+func (t *Table) List() (csns []uint64, now uint64) {
+	now = t.clock.Now() // I7: read the clock before the slots
+	for _, s := range t.all() {
+		if csn := s.protects(s.inspect(now), forHorizon); csn < now {
+			csns = append(csns, csn)
+		}
+	}
+	return csns, now
+}
+
 // CheckReached panics if a live guard is older than csn.
 func (t *Table) CheckReached(csn uint64) {
 	for _, s := range t.all() {

@@ -49,6 +49,20 @@ func (ws *Words) pushSlow(c *Cell, w Word, csn uint64) bool {
 	return ok
 }
 
+// PushLookup is Push for a lookup that has found an InProgress word below csn. If the word is not as Begin has left
+// it, it becomes Watched (I22).
+func (ws *Words) PushLookup(c *Cell, w, begun Word, csn uint64) bool {
+	state := InProgress
+	if w != begun {
+		state = Watched
+	}
+	ok := c.CompareAndSwap(uint64(w), uint64(New(state, csn)))
+	if !ok || PushIsSampled(csn) {
+		ws.countPush(ok)
+	}
+	return ok
+}
+
 // LoadAndPush returns the word in c. If that is unfinished, the transaction will finish above csn.
 // A nil c stands for an xid whose segment does not exist yet (I4).
 func (ws *Words) LoadAndPush(c *Cell, csn uint64) Word {

@@ -14,6 +14,18 @@
 //	    its CSN (I17 relaxes this order). That word's bound is at least the CSN of every reader that has answered
 //	    "invisible". The bound was captured before the load, so by I3 the new CSN is above it.
 //	I2  The lower bound in an unfinished word never falls.
+//
+// A push writes a shared cache line, and a reader needs none if it knows that no CSN was obtained yet. In two cases,
+// a transaction therefore changes its state to Finishing before it obtains its CSN. Readers push such a word as usual,
+// so still nobody waits.
+//
+//	I21 An abort never replaces an InProgress word. So a snapshot that finds its owner's word
+//	    InProgress or Watched answers "not aborted" without a push.
+//	I22 Neither a commit nor an abort replaces a Watched word. So a snapshot that finds a word
+//	    Watched answers "invisible" without a push.
+//
+// The second lookup that pushes a word makes it Watched. A short transaction thus commits with one CAS, and the
+// readers of a long one write its word twice in all.
 package status
 
 import (
@@ -42,6 +54,8 @@ const (
 	Pruned                  // aborted, but counts as committed from the prune's CSN on
 	Sealed                  // never handed out; counts as committed from the CSN on
 
+	Watched        State = 12 // as InProgress, but nobody has obtained a CSN for it (I22)
+	Finishing      State = 13 // as InProgress, but a commit or an abort may have obtained its CSN (I21, I22)
 	RegisteredLink State = 14 // a Link that has replaced a Registered word
 	Link           State = 15 // a member of a Group; holds the group's id instead of a CSN
 
@@ -55,12 +69,20 @@ func New(s State, csn uint64) Word { return Word(csn<<stateBits) | Word(s) }
 func (w Word) State() State { return State(w & StateMask) }
 func (w Word) CSN() uint64  { return uint64(w >> stateBits) }
 
-// Unfinished reports whether w is Reserved, InProgress, Registered or a link. Adding 2 wraps the
-// two link states around to 0 and 1, so one comparison suffices.
-func (w Word) Unfinished() bool { return (w+2)&StateMask <= Word(Registered)+2 }
+// Unfinished reports whether w is Reserved, InProgress, Registered, Watched, Finishing or a link. Adding 4 wraps the
+// last four states around to 0 to 3, so one comparison suffices.
+func (w Word) Unfinished() bool { return (w+4)&StateMask <= Word(Registered)+4 }
 
-// Running reports whether w is InProgress or Registered.
-func (w Word) Running() bool { return w.State()-InProgress <= Registered-InProgress }
+// Running reports whether w is InProgress, Registered or Watched.
+func (w Word) Running() bool { return uint32(1<<InProgress|1<<Registered|1<<Watched)>>w.State()&1 != 0 }
+
+// Open reports whether w is InProgress or Watched.
+func (w Word) Open() bool { return w.State() == InProgress || w.State() == Watched }
+
+// NeedsFinishing reports whether w must become Finishing before a CSN is obtained for this outcome (I21, I22).
+func (w Word) NeedsFinishing(outcome State) bool {
+	return w.State() == Watched || w.State() == InProgress && outcome == Aborted
+}
 
 // CommittedBy reports whether w is Committed at csn or earlier. It needs one comparison: after the
 // rotation, any other state leaves a high bit set.
@@ -77,3 +99,6 @@ func (w Word) Linked() bool { return w&StateMask >= Word(RegisteredLink) }
 
 // Begun turns a Reserved word into an InProgress one with the same lower bound (I2).
 func (w Word) Begun() Word { return w | Word(InProgress) }
+
+// Finishing returns the word with that state and the same lower bound (I2).
+func (w Word) Finishing() Word { return w&^StateMask | Word(Finishing) }

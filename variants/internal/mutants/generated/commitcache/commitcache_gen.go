@@ -655,6 +655,26 @@ func (m *Manager) OldestCSN() uint64 {
 	}
 }
 
+func (m *Manager) Lists(outer core.GuardLister) bool {
+	return outer == m
+}
+
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	m.dbMutex.Lock()
+	if fault.On == "commitcache/list-clock-last" {
+		for _, g := range m.snapshots.Read().guards.All() {
+			csns = append(csns, g.At)
+		}
+		m.dbMutex.Unlock()
+	} else {
+		defer m.dbMutex.Unlock()
+		for _, g := range m.snapshots.Read().guards.All() {
+			csns = append(csns, g.At)
+		}
+	}
+	return csns, m.published.Load()
+}
+
 type snapshotList struct {
 	guards ledger.Guards[*guard]
 	spare  []*guard
@@ -868,4 +888,4 @@ func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err e
 	return core.NewXidSet(slices.Concat(set, prepared, m.finishedAfter(at, end, high))...), nil
 }
 
-const Edits = 0xa5286f41a2d55e63
+const Edits = 0x605fda5ec45a0365

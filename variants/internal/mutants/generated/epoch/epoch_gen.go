@@ -275,7 +275,7 @@ func (m *Manager) Commit(x core.Xid) error {
 			}
 		}
 	}
-	return m.finishSlow("commit", x, status.Committed)
+	return m.finish("commit", x, status.Committed)
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
@@ -287,7 +287,13 @@ func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
 		c := m.log.Cell(s, x)
 		if fault.On == "epoch/fast-finish-draws-first" {
 			csn := m.clock.Obtain()
-			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+			if w := status.Word(c.Load()); w.Open() && !s.Reused() {
+				if w.NeedsFinishing(outcome) {
+					if !c.CompareAndSwap(uint64(w), uint64(w.Finishing())) {
+						return m.finishSlow(op, x, outcome)
+					}
+					w = w.Finishing()
+				}
 				if c.CompareAndSwap(uint64(w), uint64(status.New(outcome, csn))) {
 					return nil
 				}
@@ -295,7 +301,13 @@ func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
 		} else {
 			if w := status.Word(c.Load()); fault.On == "epoch/fast-finish-trusts-reused" && (w.State() == status.InProgress) ||
 				fault.On != "epoch/fast-finish-trusts-reused" && (fault.On == "epoch/fast-finish-registered" && ((w.State() == status.InProgress || w.State() == status.Registered) && !s.Reused()) ||
-					fault.On != "epoch/fast-finish-registered" && (w.State() == status.InProgress && !s.Reused())) {
+					fault.On != "epoch/fast-finish-registered" && (w.Open() && !s.Reused())) {
+				if w.NeedsFinishing(outcome) {
+					if !c.CompareAndSwap(uint64(w), uint64(w.Finishing())) {
+						return m.finishSlow(op, x, outcome)
+					}
+					w = w.Finishing()
+				}
 				if fault.On == "epoch/fast-finish-overwrites" {
 					if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
 						return nil
@@ -372,6 +384,10 @@ func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word
 		if fault.On == "epoch/finish-leaves-group" && (false) ||
 			fault.On != "epoch/finish-leaves-group" && (w.Linked()) {
 			m.helpGroup(c, w)
+			w = status.Word(c.Load())
+		} else if fault.On == "epoch/slow-finish-unannounced" && (false) ||
+			fault.On != "epoch/slow-finish-unannounced" && (w.NeedsFinishing(outcome)) {
+			c.CompareAndSwap(uint64(w), uint64(w.Finishing()))
 			w = status.Word(c.Load())
 		} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
 			return true
@@ -944,7 +960,7 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 		if w := status.Word(c.Load()); fault.On == "epoch/fast-oldest-trusts-reused" && (w.State() == status.InProgress && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
 			fault.On != "epoch/fast-oldest-trusts-reused" && (fault.On == "epoch/fast-oldest-unpushed" && (w.State() == status.InProgress && !s.Reused()) ||
 				fault.On != "epoch/fast-oldest-unpushed" && (fault.On == "epoch/fast-oldest-names-reserved" && (w.Unfinished() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
-					fault.On != "epoch/fast-oldest-names-reserved" && (w.State() == status.InProgress && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())))) {
+					fault.On != "epoch/fast-oldest-names-reserved" && (w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())))) {
 			return from, true
 		}
 	}
@@ -1472,6 +1488,19 @@ func (m *Manager) OldestCSN() uint64 {
 	}
 }
 
+func (m *Manager) Lists(outer core.GuardLister) bool {
+	return outer == m
+}
+
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	if fault.On == "epoch/list-unlocked" {
+	} else {
+		m.maintenance.Lock()
+		defer m.maintenance.Unlock()
+	}
+	return m.guards.List()
+}
+
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	return m.ssi.Begin((*host)(m), x)
 }
@@ -1566,6 +1595,7 @@ type session struct {
 	xid    core.Xid
 	shared int
 	closed bool
+	ticks  bool
 	lease  guards.Lease
 	cursor allocator.Cursor
 	_      [120]byte
@@ -1639,17 +1669,26 @@ func (s *session) takeOwn(x core.Xid) bool {
 func (s *session) Commit() error {
 	m, x := s.m, s.xid
 	if seg := m.log.Cached(x); seg.Has(x) {
-		if fault.On == "epoch/session-commits-by-store" {
-			if c := m.log.Cell(seg, x); status.Word(c.Load()) == seg.Initial().Begun() {
-				c.Store(uint64(status.New(status.Committed, m.clock.Obtain())))
-				s.xid = core.None
-				return nil
+		c, begun, ok := m.log.Cell(seg, x), seg.Initial().Begun(), false
+		if !s.ticks {
+			if fault.On == "epoch/session-commits-by-store" {
+				if ok = status.Word(c.Load()) == begun; ok {
+					c.Store(uint64(status.New(status.Committed, m.clock.Obtain())))
+				}
+			} else {
+				_, ok = status.Decide(c, begun, status.Committed, &m.clock)
 			}
-		} else {
-			if _, ok := status.Decide(m.log.Cell(seg, x), seg.Initial().Begun(), status.Committed, &m.clock); ok {
-				s.xid = core.None
-				return nil
+		} else if c.Load() == uint64(begun) {
+			if fault.On == "epoch/guarded-commit-by-store" {
+				c.Store(uint64(status.New(status.Committed, m.clock.Advance())))
+				ok = true
+			} else {
+				ok = c.CompareAndSwap(uint64(begun), uint64(status.New(status.Committed, m.clock.Advance())))
 			}
+		}
+		if ok {
+			s.xid, s.ticks = core.None, false
+			return nil
 		}
 	}
 	return s.finished(m.Commit(x))
@@ -1682,6 +1721,7 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 				if report {
 					m.guards.ReportAnnouncement()
 				}
+				s.ticks = !m.clock.IsHardware()
 				core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 				return snap, nil
 			}
@@ -1694,6 +1734,7 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 					if report {
 						m.guards.ReportAnnouncement()
 					}
+					s.ticks = !m.clock.IsHardware()
 					core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 					return snap, nil
 				}
@@ -1704,6 +1745,7 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 					if report {
 						m.guards.ReportAnnouncement()
 					}
+					s.ticks = !m.clock.IsHardware()
 					core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 					return snap, nil
 				}
@@ -2026,4 +2068,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0xf02039c2fd69254f
+const Edits = 0x76d6f0421aa73ba0

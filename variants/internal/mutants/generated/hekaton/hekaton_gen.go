@@ -33,6 +33,8 @@ const (
 	preparing = 1<<64 - 1
 )
 
+const exact = 1 << 63
+
 const xidFlag = (core.MaxXid + 1) / 2
 
 func New() *Manager {
@@ -54,7 +56,7 @@ func (m *Manager) Horizon() core.Xid {
 		horizon := uint64(core.MaxXid)
 		for _, s := range m.slots.All() {
 			if hold := s.hold.Load(); hold != 0 {
-				horizon = min(horizon, hold)
+				horizon = min(horizon, hold&^exact)
 			}
 		}
 		horizon = min(horizon, m.clock.Load()+1)
@@ -64,14 +66,46 @@ func (m *Manager) Horizon() core.Xid {
 		for _, s := range m.slots.All() {
 			if hold := s.hold.Load(); hold != 0 {
 				if fault.On == "hekaton/horizon-too-high" {
-					horizon = min(horizon, hold+1)
+					horizon = min(horizon, hold&^exact+1)
 				} else {
-					horizon = min(horizon, hold)
+					horizon = min(horizon, hold&^exact)
 				}
 			}
 		}
 		return core.Xid(horizon)
 	}
+}
+
+func (m *Manager) Lists(outer core.GuardLister) bool {
+	return outer == m
+}
+
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	if fault.On == "hekaton/list-clock-last" {
+		from = exact
+		for _, s := range m.slots.All() {
+			if hold := s.hold.Load(); hold&exact != 0 {
+				csns = append(csns, hold&^exact-1)
+			} else if hold != 0 {
+				from = min(from, hold-1)
+			}
+		}
+		from = min(from, m.clock.Load())
+	} else {
+		from = m.clock.Load()
+		for _, s := range m.slots.All() {
+			if hold := s.hold.Load(); hold&exact != 0 {
+				csns = append(csns, hold&^exact-1)
+			} else if hold != 0 {
+				if fault.On == "hekaton/list-lower-bound" {
+					csns = append(csns, hold-1)
+				} else {
+					from = min(from, hold-1)
+				}
+			}
+		}
+	}
+	return csns, from
 }
 
 type session struct {
@@ -145,6 +179,7 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 	if fault.On == "hekaton/time-before-hold" {
 		now := s.m.clock.Load()
 		s.own.hold.Store(now + 1)
+		atomic.StorePlain(&s.own.hold, (now+1)|exact)
 		s.Guarded = true
 		core.SetSnapshot(&snap, s, s.Xid, core.Xid(now+1), core.MaxXid+1, now)
 		return snap, nil
@@ -155,6 +190,10 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 			s.own.hold.Store(s.m.clock.Load() + 1)
 		}
 		now := s.m.clock.Load()
+		if fault.On == "hekaton/never-exact" {
+		} else {
+			atomic.StorePlain(&s.own.hold, (now+1)|exact)
+		}
 		s.Guarded = true
 		if fault.On == "hekaton/no-owner" {
 			core.SetSnapshot(&snap, s, core.None, core.Xid(now+1), core.MaxXid+1, now)
@@ -201,4 +240,7 @@ func (s *session) Lookup(x core.Xid, at uint64) (bool, error) {
 	}
 }
 
-const Edits = 0x71440c9becd0da13
+func (*session) ToleratesStaleMarks() {
+}
+
+const Edits = 0x32b8e2834a7abb2a

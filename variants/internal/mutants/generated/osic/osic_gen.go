@@ -225,6 +225,30 @@ func (m *Manager) OldestCSN() uint64 {
 	}
 }
 
+func (m *Manager) Lists(outer core.GuardLister) bool {
+	return outer == m
+}
+
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	if fault.On == "osic/list-without-floor" {
+		from, workers := m.clock.Load(), m.workers.All()
+		for _, w := range workers {
+			if time, state := unpack(w.snapshot.Load()); state == active {
+				csns = append(csns, time)
+			}
+		}
+		return csns, from
+	} else {
+		from, workers := m.scan()
+		for _, w := range workers {
+			if time, state := unpack(w.snapshot.Load()); state == active {
+				csns = append(csns, time)
+			}
+		}
+		return csns, from
+	}
+}
+
 type session struct {
 	slots.Session
 	m      *Manager
@@ -369,6 +393,9 @@ func (s *session) Lookup(x core.Xid, at uint64) (bool, error) {
 	return x <= c.lcb, nil
 }
 
+func (*session) ToleratesStaleMarks() {
+}
+
 type worker struct {
 	snapshot    atomic.Uint64
 	transaction atomic.Uint64
@@ -420,4 +447,4 @@ func (w *worker) firstAfter(time uint64) core.Xid {
 	return core.MaxXid + 1
 }
 
-const Edits = 0xc97424b7435d17bd
+const Edits = 0x6e6cefbb3ebc5e34

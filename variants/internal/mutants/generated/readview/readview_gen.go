@@ -319,17 +319,22 @@ func (m *Manager) horizon() core.Xid {
 func (m *Manager) oldestReader() contract.Reader {
 	views := m.views.Write()
 	for e := views.Oldest(); e != nil; e = views.Oldest() {
-		if v := e.State; fault.On == "readview/current-view-unlisted" && (v.open.Load()) ||
-			fault.On != "readview/current-view-unlisted" && (v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext()) {
-			return v.ids
-		}
-		if c := e.State.client; c == nil {
-			views.Remove(e)
-		} else if !c.evict() {
-			return c.view.ids
+		if !m.retire(e.State) {
+			return e.State.ids
 		}
 	}
 	return nil
+}
+
+func (m *Manager) retire(v *view) bool {
+	if fault.On == "readview/current-view-unlisted" && (v.open.Load()) ||
+		fault.On != "readview/current-view-unlisted" && (v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext()) {
+		return false
+	}
+	if v.client != nil {
+		return v.client.evict()
+	}
+	return m.views.Write().Remove(&v.entry)
 }
 
 func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
@@ -411,6 +416,28 @@ func (m *Manager) OldestCSN() uint64 {
 		return oldest.At()
 	}
 	return m.book.Now()
+}
+
+func (m *Manager) Lists(outer core.GuardLister) bool {
+	return outer == m
+}
+
+func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	for _, e := range m.views.Read().All() {
+		if fault.On == "readview/list-unclaimed" {
+			if c := e.State.client; (c == nil || c.state.Load() != closed) && !m.retire(e.State) {
+				csns = append(csns, e.At)
+			}
+		} else {
+			if fault.On == "readview/list-keeps-closed" && (true) ||
+				fault.On != "readview/list-keeps-closed" && (!m.retire(e.State)) {
+				csns = append(csns, e.At)
+			}
+		}
+	}
+	return csns, m.book.Now()
 }
 
 func (m *Manager) enlist() uint64 {
@@ -646,4 +673,4 @@ func (v *view) close() {
 	s.closed = append(s.closed, v)
 }
 
-const Edits = 0x9d2177c1cf10dad7
+const Edits = 0xe9bd9e09fb18cc93

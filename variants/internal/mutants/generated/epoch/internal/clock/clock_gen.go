@@ -22,9 +22,10 @@ const (
 
 type Clock struct {
 	logical    logicalClock
+	_          [120]byte
 	hardware   hardwareClock
 	isHardware bool
-	_          [96]byte
+	_          [104]byte
 }
 
 func (c *Clock) Init() {
@@ -50,6 +51,10 @@ func (c *Clock) Obtain() uint64 {
 
 func (c *Clock) ObtainAbove(snapshot uint64) uint64 {
 	return c.eitherAbove(snapshot, (*logicalClock).obtainAbove, (*hardwareClock).obtainAbove)
+}
+
+func (c *Clock) Advance() uint64 {
+	return c.logical.advance()
 }
 
 func (c *Clock) Now() uint64 {
@@ -209,6 +214,22 @@ func (c *logicalClock) tick(w uint64) uint64 {
 	}
 	c.word.CompareAndSwap(w, next)
 	return t
+}
+
+func (c *logicalClock) advance() uint64 {
+	if fault.On == "epoch/advance-stands" {
+		w := c.word.Load()
+		if w&1 == 0 {
+			c.word.CompareAndSwap(w, w|1)
+		}
+		return w >> 1
+	} else {
+		w := c.word.Add(2)
+		if w&1 == 0 {
+			c.word.CompareAndSwap(w, w|1)
+		}
+		return w >> 1
+	}
 }
 
 func (c *logicalClock) now() uint64 {

@@ -1468,7 +1468,7 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 				break
 			}
 			w := status.Word(c.Load())
-			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
+			if w.Open() || w.State() == status.Committed && w.CSN() > oldest {
 				return h
 			}
 			if w.State() != status.Committed {
@@ -1485,7 +1485,7 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 				break
 			}
 			w := status.Word(c.Load())
-			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
+			if w.Open() || w.State() == status.Committed && w.CSN() > oldest {
 				return h
 			}
 			if w.State() != status.Committed {
@@ -2062,6 +2062,12 @@ func (d *Directory) Lookup(x core.Xid, csn uint64) (bool, error) {
 				fault.On != "epoch/fast-includes-trusts-reused" && (d.invisible(x, w, csn) && !s.reused.Load()) {
 				return false, nil
 			}
+			if fault.On == "epoch/lookup-pushes-reused" && (w.State() == status.InProgress &&
+				d.log.words.PushLookup(&s.array[j], w, s.initial.Begun(), csn)) ||
+				fault.On != "epoch/lookup-pushes-reused" && (w.State() == status.InProgress && !s.reused.Load() &&
+					d.log.words.PushLookup(&s.array[j], w, s.initial.Begun(), csn)) {
+				return false, nil
+			}
 		}
 		return d.lookupSlow(x, csn)
 	}
@@ -2081,12 +2087,16 @@ func (d *Directory) invisible(x core.Xid, w status.Word, csn uint64) bool {
 		switch w.State() {
 		case status.InProgress, status.Registered:
 			return false
+		case status.Watched:
+			return true
 		case status.Aborted:
 			return !d.prunes.MayCover(x)
 		}
 	} else if fault.On == "epoch/fast-includes-unpushed" {
 		switch w.State() {
 		case status.InProgress, status.Registered:
+			return true
+		case status.Watched:
 			return true
 		case status.Aborted:
 			return !d.prunes.MayCover(x)
@@ -2095,13 +2105,26 @@ func (d *Directory) invisible(x core.Xid, w status.Word, csn uint64) bool {
 		switch w.State() {
 		case status.InProgress, status.Registered:
 			return w.CSN() >= csn
+		case status.Watched:
+			return true
 		case status.Aborted:
 			return true
+		}
+	} else if fault.On == "epoch/finishing-unpushed" {
+		switch w.State() {
+		case status.InProgress, status.Registered:
+			return w.CSN() >= csn
+		case status.Watched, status.Finishing:
+			return true
+		case status.Aborted:
+			return !d.prunes.MayCover(x)
 		}
 	} else {
 		switch w.State() {
 		case status.InProgress, status.Registered:
 			return w.CSN() >= csn
+		case status.Watched:
+			return true
 		case status.Aborted:
 			return !d.prunes.MayCover(x)
 		}
@@ -2229,6 +2252,10 @@ func (l *Log) tooOld() error {
 
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 	l := d.log
+	if s := l.Cached(x); fault.On == "epoch/fast-owner-trusts-reused" && (s.Has(x) && status.Word(l.Cell(s, x).Load()).Open()) ||
+		fault.On != "epoch/fast-owner-trusts-reused" && (s.Has(x) && status.Word(l.Cell(s, x).Load()).Open() && !s.Reused()) {
+		return false, nil
+	}
 	for own := x < d.end() || d.gapAt(x) != nil; ; {
 		in := d
 		if !own {

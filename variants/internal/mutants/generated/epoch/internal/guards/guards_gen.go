@@ -758,6 +758,26 @@ func (t *Table) first(now uint64, scope scope) uint64 {
 	return min(csn, t.firstRetained(scope))
 }
 
+func (t *Table) List() (csns []uint64, now uint64) {
+	now = t.clock.Now()
+	for _, s := range t.all() {
+		if fault.On == "epoch/list-no-push" {
+			if csn := s.protects(s.word.Load(), forHorizon); csn < now {
+				csns = append(csns, csn)
+			}
+		} else {
+			if csn := s.protects(s.inspect(now), forHorizon); csn < now {
+				csns = append(csns, csn)
+			}
+		}
+	}
+	if fault.On == "epoch/list-clock-last" {
+		return csns, t.clock.Now()
+	} else {
+		return csns, now
+	}
+}
+
 func (t *Table) CheckReached(csn uint64) {
 	for _, s := range t.all() {
 		if s.protects(s.word.Load(), forPrune) < csn {

@@ -252,6 +252,22 @@ func (ws *Words) pushSlow(c *Cell, w Word, csn uint64) bool {
 	}
 }
 
+func (ws *Words) PushLookup(c *Cell, w, begun Word, csn uint64) bool {
+	state := InProgress
+	if w != begun {
+		state = Watched
+	}
+	ok := c.CompareAndSwap(uint64(w), uint64(New(state, csn)))
+	if !ok || PushIsSampled(csn) {
+		ws.countPush(ok)
+	}
+	if fault.On == "epoch/lookup-push-ignored" {
+		return true
+	} else {
+		return ok
+	}
+}
+
 func (ws *Words) LoadAndPush(c *Cell, csn uint64) Word {
 	for c != nil {
 		if w := Word(c.Load()); fault.On == "epoch/in-progress-unpushed" && (true) ||
@@ -313,6 +329,8 @@ const (
 	Aborted
 	Pruned
 	Sealed
+	Watched        State = 12
+	Finishing      State = 13
 	RegisteredLink State = 14
 	Link           State = 15
 	stateBits            = 64 - clock.Bits
@@ -332,11 +350,27 @@ func (w Word) CSN() uint64 {
 }
 
 func (w Word) Unfinished() bool {
-	return (w+2)&StateMask <= Word(Registered)+2
+	return (w+4)&StateMask <= Word(Registered)+4
 }
 
 func (w Word) Running() bool {
-	return w.State()-InProgress <= Registered-InProgress
+	return uint32(1<<InProgress|1<<Registered|1<<Watched)>>w.State()&1 != 0
+}
+
+func (w Word) Open() bool {
+	return w.State() == InProgress || w.State() == Watched
+}
+
+func (w Word) NeedsFinishing(outcome State) bool {
+	if fault.On == "epoch/abort-unannounced" {
+		return w.State() == Watched
+	} else if fault.On == "epoch/watched-abort-unannounced" {
+		return w.State() == Watched && outcome != Aborted || w.State() == InProgress && outcome == Aborted
+	} else if fault.On == "epoch/commit-unannounced" {
+		return w.Open() && outcome == Aborted
+	} else {
+		return w.State() == Watched || w.State() == InProgress && outcome == Aborted
+	}
 }
 
 func (w Word) CommittedBy(csn uint64) bool {
@@ -357,4 +391,8 @@ func (w Word) Linked() bool {
 
 func (w Word) Begun() Word {
 	return w | Word(InProgress)
+}
+
+func (w Word) Finishing() Word {
+	return w&^StateMask | Word(Finishing)
 }
