@@ -5,6 +5,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"xidlab/harness/gate/internal/host"
 )
 
 // batchBackport is the batch check as a caller would write it for a core that has none.
@@ -19,6 +21,12 @@ func VisibleBatch(s Snapshot, rows []Version, visible []bool) error {
 	}
 	return nil
 }
+`
+
+// storeBackport is for the atomics of release 8fed4c3.
+const storeBackport = `package atomic
+
+func StorePlain(a *Uint64, v uint64) { a.Store(v) }
 `
 
 // backport lets the current workloads build in a checkout of xidlab whose core has Visible
@@ -43,6 +51,7 @@ func backport(top, work string) error {
 	}
 	for file, declaration := range map[string]string{
 		"session.go": "func Open(", "sessionsonly.go": "func AsSessionsOnly(", "sequencer.go": "func SequencerOf(",
+		"lister.go": "func GuardListerOf(",
 	} {
 		if has(declaration) {
 			continue
@@ -52,6 +61,12 @@ func backport(top, work string) error {
 			err = os.WriteFile(filepath.Join(top, "core", file), sessions, 0o666)
 		}
 		if err != nil {
+			return err
+		}
+	}
+	if dir := filepath.Join(top, "internal", "sync", "atomic"); host.Exists(dir) &&
+		!host.Exists(filepath.Join(dir, "plain_amd64.go")) {
+		if err := os.WriteFile(filepath.Join(dir, "gate_backport.go"), []byte(storeBackport), 0o666); err != nil {
 			return err
 		}
 	}

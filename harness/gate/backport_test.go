@@ -34,6 +34,7 @@ func TestBackport(t *testing.T) {
 		must(os.CopyFS(work, fstest.MapFS{
 			"core/session.go":      {Data: []byte("package core\nfunc Open() {}\n")},
 			"core/sequencer.go":    {Data: []byte("package core\nfunc SequencerOf() {}\n")},
+			"core/lister.go":       {Data: []byte("package core\nfunc GuardListerOf() {}\n")},
 			"core/sessionsonly.go": {Data: []byte("package core\ntype SessionsOnly int\nfunc AsSessionsOnly() {}\n")},
 		}))
 		must(backport(top, work))
@@ -46,7 +47,8 @@ func TestBackport(t *testing.T) {
 		}
 		core, err := new(types.Config).Check("core", fset, files, nil)
 		must(err)
-		for _, name := range []string{"VisibleBatch", "Open", "SessionsOnly", "AsSessionsOnly", "SequencerOf"} {
+		for _, name := range []string{"VisibleBatch", "Open", "SessionsOnly", "AsSessionsOnly", "SequencerOf",
+			"GuardListerOf"} {
 			if got := core.Scope().Lookup(name) != nil; got != want {
 				t.Errorf("%s exists: %v, want %v in\n%s", name, got, want, source)
 			}

@@ -134,6 +134,10 @@ func (a *atomicManager) CommitSerializable(x core.Xid, w core.Writes, subs ...co
 func (a *atomicManager) Sequences(outer core.Sequencer) bool { return outer == a }
 func (a *atomicManager) OldestCSN() uint64                   { return step(a, a.m.OldestCSN) }
 
+func (a *atomicManager) Lists(outer core.GuardLister) bool { return outer == a }
+
+func (a *atomicManager) GuardCSNs() ([]uint64, uint64) { a.steps.Add(1); return a.m.GuardCSNs() }
+
 // CommitCSN is no step, because the store asks only after the commit.
 func (a *atomicManager) CommitCSN(s core.Session, x core.Xid) uint64 { return a.m.CommitCSN(s, x) }
 

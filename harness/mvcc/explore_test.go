@@ -23,6 +23,7 @@ type program struct {
 	threads func(s *store, f *failure) []func()
 	faults  []fault.Fault // that it is to find
 	hints   bool          // see mvcc.Options
+	tuned   bool          // it has the options of the store workloads, and Fill has made its row 1
 	keeps   bool          // Options.KeepAborted
 	noPins  bool          // the manager is no core.Pinner
 }
@@ -91,7 +92,7 @@ func (f *failure) serial(err error, committed *int) {
 	}
 }
 
-var programs = slices.Concat(plainPrograms, hintPrograms, prunePrograms())
+var programs = slices.Concat(plainPrograms, hintPrograms, prunePrograms(), intervalPrograms, unlatchedPrograms)
 
 var plainPrograms = []program{
 	{name: "a guard, an update, the vacuum", threads: func(s *store, f *failure) []func() {
@@ -409,8 +410,14 @@ func explore(p program, open func() core.Manager, cfg sched.Config) (found strin
 		if p.noPins {
 			f.manager = struct{ full }{f.manager.(full)}
 		}
-		s := mvcc.Open[int](f.manager, mvcc.Options{Stripes: 1, Hints: p.hints, KeepAborted: p.keeps})
-		f.check(f.update(s, 1).Commit())
+		s := mvcc.Open[int](f.manager, mvcc.Options{
+			Stripes: 1, Hints: p.hints || p.tuned, Intervals: p.tuned, Unlatched: p.tuned, KeepAborted: p.keeps,
+		})
+		if p.tuned {
+			f.check(s.Fill("c", 2, 1))
+		} else {
+			f.check(f.update(s, 1).Commit())
+		}
 		return p.threads(s, &f)
 	}, func(x *sched.Execution) bool {
 		if failed := x.Failure(); failed != nil {
@@ -457,7 +464,7 @@ func TestExploreFaults(t *testing.T) {
 
 // TestModelFaults: the model-based test and a few fixed cases find the mutants that need no concurrency.
 func TestModelFaults(t *testing.T) {
-	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused)$"
+	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused|Intervals.*|Unlatched.*)$"
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
 		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
@@ -466,7 +473,10 @@ func TestModelFaults(t *testing.T) {
 		"store/csn-of-any-successor", "store/stale-statement-csn", "store/hint-high-bits", "store/passed-falls",
 		"store/rollback-unguarded", "store/rollback-keeps-guard", "store/refused-rollback-keeps-marks",
 		"store/refused-begin-keeps-guard", "store/settled-hints-forgotten", "store/watches-finished-parent",
-		"store/trim-miscounts", "store/aborts-a-later-deleter"} {
+		"store/trim-miscounts", "store/aborts-a-later-deleter", "store/thins-at-the-point", "store/thins-above-from",
+		"store/points-return", "store/lost-guard-unnoticed", "store/replaces-a-deletion", "store/thins-beside-a-pin",
+		"store/copy-ignores-deletion", "store/copy-misses-write", "store/copy-keeps-old-versions",
+		"store/rewritten-row-stays-parked"} {
 		if out := tests.Run(t, name, sequential); (out == "") != (name == "") {
 			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)
 		}

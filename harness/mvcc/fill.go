@@ -18,6 +18,10 @@ func (s *Store[V]) Fill(collection string, rows int, value V) error {
 	if err != nil {
 		return err
 	}
+	sc := s.scope(&first)
+	if s.opt.Unlatched && isWord[V]() {
+		sc.addCopies(rows)
+	}
 	if _, err := t.Put(first, value); err != nil {
 		return errors.Join(err, t.Rollback())
 	}
@@ -25,16 +29,21 @@ func (s *Store[V]) Fill(collection string, rows int, value V) error {
 		return err
 	}
 	// The other rows are copies of the committed version. They need no vacuum, so they stay out of the backlog.
-	stripes := s.scope(&first).rows.stripes
+	stripes := sc.rows.stripes
 	v := stripes[0].data.Read().chains.get(place{}).versions[0]
 	v.xminHint = committed
 	for i := range stripes {
 		d := stripes[i].data.Write()
 		for id := i; id < rows; id += len(stripes) {
 			if id > 0 {
-				c := d.newChain(place{id: uint64(id)})
+				p := place{id: uint64(id)}
+				c := sc.chain(d, p)
+				if c == nil {
+					c = d.newChain(p)
+				}
 				v.number = d.number()
 				c.versions = append(c.versions, v)
+				c.publish()
 			}
 		}
 	}

@@ -12,10 +12,11 @@ const maxDense = 1 << 16
 // An index finds the chains of one stripe. Rows that were inserted in the order of their ids,
 // from 0, are in a slice and need no hashing. All others are in a map.
 type index[V any] struct {
-	stripe, stripes uint64
-	dense           []*chain[V] // slot i is for the id i*stripes + stripe; nil if that has no chain
-	sparse          map[place]*chain[V]
-	peak            int // the most entries that sparse had before a removal
+	stripes uint64
+	dense   []*chain[V] // slot i is for the id i*stripes + stripe; nil if that has no chain
+	sparse  map[place]*chain[V]
+	stripe  uint32
+	peak    uint32 // the most entries that sparse had before a removal
 }
 
 // slot returns the element of dense that is for p, or nil.
@@ -52,7 +53,7 @@ func (x *index[V]) remove(p place) {
 	if s := x.slot(p); s != nil {
 		*s = nil
 	}
-	x.peak = max(x.peak, len(x.sparse))
+	x.peak = max(x.peak, uint32(len(x.sparse)))
 	delete(x.sparse, p)
 }
 
@@ -60,7 +61,7 @@ func (x *index[V]) remove(p place) {
 func (x *index[V]) all() iter.Seq2[place, *chain[V]] {
 	return func(yield func(place, *chain[V]) bool) {
 		for i, c := range x.dense {
-			if c != nil && !yield(place{id: uint64(i)*x.stripes + x.stripe}, c) {
+			if c != nil && !yield(place{id: uint64(i)*x.stripes + uint64(x.stripe)}, c) {
 				return
 			}
 		}

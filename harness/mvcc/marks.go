@@ -33,10 +33,14 @@ func (t *Txn[V]) open() (_ core.Session, err error) {
 
 // writeBack replaces the xid by its stamp in all versions that t has written.
 func (t *Txn[V]) writeBack(_, stamp core.Xid) {
+	known := unknown
+	if l := t.s.listing; l != nil && l.stamps {
+		known = committed // says that the mark is a CSN
+	}
 	for set := &t.written; set != nil; set = set.older {
 		for i := range (set.len-1)%writesPerBlock + 1 {
 			w := &set.newest[i]
-			w.replaceMarks(stamp, unknown)
+			w.replaceMarks(stamp, known)
 		}
 	}
 }

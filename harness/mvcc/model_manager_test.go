@@ -7,7 +7,8 @@ import "xidlab/core"
 type relay struct {
 	pause  func(locked bool) // locked says that the store holds a lock which a vacuum needs
 	offset uint64
-	order  core.Sequencer // or nil
+	order  core.Sequencer   // or nil
+	lister core.GuardLister // or nil
 
 	guards, sessions int
 }
@@ -23,7 +24,9 @@ type capable interface {
 }
 
 func (r *relay) wrap(m core.Manager) core.Manager {
-	r.order = core.SequencerOf(m)
+	if r.order, r.lister = core.SequencerOf(m), core.GuardListerOf(m); r.order == nil {
+		r.offset = 0 // the stamps would need it too
+	}
 	if only, ok := core.AsSessionsOnly(m); ok {
 		return core.SessionsOnly{Design: relayedDesign{r, only.Design}}
 	}
@@ -39,6 +42,17 @@ func (r *relay) Sequences(core.Sequencer) bool { return r.order != nil }
 func (r *relay) OldestCSN() uint64 {
 	defer r.lockedCall()()
 	return r.order.OldestCSN() + r.offset
+}
+
+func (r *relay) Lists(core.GuardLister) bool { return r.lister != nil }
+
+func (r *relay) GuardCSNs() (csns []uint64, from uint64) {
+	defer r.lockedCall()()
+	csns, from = r.lister.GuardCSNs()
+	for i := range csns {
+		csns[i] += r.offset
+	}
+	return csns, from + r.offset
 }
 
 func (r *relay) CommitCSN(s core.Session, x core.Xid) uint64 {

@@ -82,6 +82,9 @@ func modelSetup(seed uint64) setup {
 			oneOf(rng, false, false, true), coin(),
 		}
 	}
+	for i := range s.stores {
+		s.stores[i].Intervals, s.stores[i].Unlatched = oneOf(rng, false, true, true), oneOf(rng, false, true, true)
+	}
 	return s
 }
 

@@ -2,6 +2,7 @@ package mvcc
 
 import (
 	"fmt"
+	"slices"
 
 	"xidlab/core"
 	"xidlab/internal/test/idletest"
@@ -32,8 +33,32 @@ func (m *model) vacuum(_ *client, arg int) {
 		sc := m.store.scope(new(m.key(0)))
 		checkChains(&sc.rows, &p)
 		checkChains(&sc.claims, &p)
+		m.checkIntervals(&sc.rows)
 		if spare := spareIn(&sc.rows) + spareIn(&sc.claims); m.store.limits.surplus < 0 && spare > 0 {
 			panic(fmt.Sprintf("a trim leaves %d spare bytes", spare))
+		}
+	}
+}
+
+// checkIntervals checks that no parked chain keeps a version between two read points above the oldest guard.
+func (m *model) checkIntervals(t *table[int]) {
+	l := m.store.listing
+	if l == nil || m.interrupts > 0 { // a vacuum may then park a chain before it gets its hint
+		return
+	}
+	points := l.state.Read().intact
+	unhinted := func(v version[int]) bool { return v.committedAt(l) == 0 }
+	for i := range t.stripes {
+		for at, c := range t.stripes[i].data.Read().chains.all() {
+			if c.visits > 0 || len(points.listed) == 0 || slices.ContainsFunc(c.versions, unhinted) {
+				continue
+			}
+			for k := 1; k < len(c.versions); k++ {
+				from, to := c.versions[k-1].committedAt(l), c.versions[k].committedAt(l)
+				if from > points.listed[0] && points.next(from) >= to {
+					panic(fmt.Sprintf("%v keeps the version from CSN %d to %d beside %+v", at, from, to, points))
+				}
+			}
 		}
 	}
 }

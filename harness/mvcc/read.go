@@ -42,16 +42,22 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 }
 
 // Value is Get for a caller that needs only the value. It copies neither the key nor a [Found].
+// At level Snapshot it usually takes no latch, if the store has [Options.Unlatched].
 func (t *Txn[V]) Value(k *Key) (value V, ok bool, err error) {
 	if t.level != Snapshot || t.failed != nil || k.kind != row {
 		f, err := t.Get(*k)
 		return f.Value, f.OK, err
 	}
-	p := k.place()
-	st := t.s.scope(k).rows.stripe(p)
+	sc, p := t.s.scope(k), k.place()
+	if r := sc.filled(p); r != nil {
+		if word, ok := t.readCopy(&r.copy); ok {
+			return fromWord[V](word), true, nil
+		}
+	}
+	st := sc.rows.stripe(p)
 	st.latch.Lock()
 	defer st.latch.Unlock()
-	if v, _ := st.data.Read().chains.get(p).find(t); v != nil {
+	if v, _ := sc.chain(st.data.Read(), p).find(t); v != nil {
 		return v.value, true, nil
 	}
 	return value, false, nil

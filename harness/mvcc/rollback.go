@@ -37,10 +37,13 @@ func pinnerOfRollbacks(m core.Manager) core.Pinner {
 	return nil
 }
 
+// guarded reports whether t holds a guard until it ends.
+func (t *Txn[V]) guarded() bool { return t.level == Snapshot && t.s.retainer != nil }
+
 // delayPrunes precedes the rollback of x, which may be None, and of the savepoints from p on.
 func (t *Txn[V]) delayPrunes(x core.Xid, p Savepoint) pruneDelay {
-	switch guarded := t.level == Snapshot && t.s.retainer != nil; {
-	case guarded, t.written.len == p.written, t.s.opt.KeepAborted:
+	switch {
+	case t.guarded(), t.written.len == p.written, t.s.opt.KeepAborted:
 		return pruneDelay{}
 	case t.s.pinner != nil:
 		d := pruneDelay{pinner: t.s.pinner, xid: x, subs: t.subs[p.subs:]}
@@ -83,7 +86,10 @@ func (t *Txn[V]) Rollback() (err error) {
 		t.abortFrom(Savepoint{}) // first, as core.SessionManager requires
 		err = errors.Join(t.rollbackXid())
 	default:
-		delay := t.delayPrunes(t.xid, Savepoint{})
+		var delay pruneDelay
+		if !t.guarded() { // saves the copy of an empty result
+			delay = t.delayPrunes(t.xid, Savepoint{})
+		}
 		errs := make([]error, 0, 1) // on the stack
 		for _, x := range slices.Backward(t.subs) {
 			errs = append(errs, t.s.m.Rollback(x))

@@ -14,6 +14,7 @@ import (
 type usage struct {
 	spare    int64 // bytes of capacity beyond slack times the length
 	demand   int64 // bytes that the writes until the next vacuum are likely to need
+	parked   int64 // bytes that the parked chains need at their next write
 	measured bool
 }
 
@@ -36,8 +37,9 @@ func (p *pace) next(written Version) int64 {
 func (d *striped[V]) measure(u *usage) {
 	perVersion, perEntry := int64(unsafe.Sizeof(version[V]{})), int64(unsafe.Sizeof(entry[V]{}))
 	entries := beyondSlack(cap(d.dirty), len(d.dirty)) + beyondSlack(cap(d.parked), len(d.parked)) +
-		beyondSlack(d.chains.peak, len(d.chains.sparse)) // a slot of the map is about as large as an entry
+		beyondSlack(int(d.chains.peak), len(d.chains.sparse)) // a slot of the map is about as large as an entry
 	u.spare = perVersion*beyondSlack(d.arrays.capacity, d.arrays.used) + perEntry*entries
+	u.parked = perVersion * shortChain * int64(len(d.parked))
 	if !u.measured {
 		u.demand, u.measured = slack*perVersion*d.pace.next(d.written), true
 	}
@@ -63,6 +65,9 @@ func (a *arrays[V]) resized(from, to int) {
 // add appends a version that does not fit inline.
 func (a *arrays[V]) add(c *chain[V], v version[V]) {
 	before := cap(c.versions)
+	if before == inlineVersions && c.position != 0 { // beside a long reader, the row seldom needs a fourth version
+		c.versions = append(make([]version[V], 0, shortChain), c.versions...)
+	}
 	if c.versions = append(c.versions, v); before == inlineVersions {
 		a.chains, before = append(a.chains, c), 0
 		clear(c.inline[:]) // the old copies would keep their values alive
@@ -92,6 +97,16 @@ func trimmed[E any](s []E) []E {
 	return append([]E(nil), s...)
 }
 
+// allowance returns the spare bytes that the store may keep after the vacuum p. With a listing, each write beside a
+// long reader takes a row from two versions to three, and the next vacuum takes it back. Such rows keep their arrays,
+// up to a limit.
+func (s *Store[V]) allowance(p *pass) int64 {
+	if s.listing == nil {
+		return s.limits.surplus
+	}
+	return s.limits.surplus + min(p.parked, slack*s.limits.surplus)
+}
+
 // trim frees the spare memory of every stripe.
 func (s *Store[V]) trim() {
 	for _, sc := range s.scopes.Load().all {
@@ -109,7 +124,7 @@ func (t *table[V]) trim() {
 		if beyondSlack(d.arrays.capacity, d.arrays.used) > 0 {
 			d.arrays.trim()
 		}
-		if x := &d.chains; beyondSlack(x.peak, len(x.sparse)) > 0 {
+		if x := &d.chains; beyondSlack(int(x.peak), len(x.sparse)) > 0 {
 			x.sparse, x.peak = maps.Collect(maps.All(x.sparse)), 0 // maps.Clone would keep the capacity
 		}
 		st.latch.Unlock()

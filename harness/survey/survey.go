@@ -136,7 +136,8 @@ func (r *Report) Unsupported() bool {
 }
 
 // Run repeats rounds until the budget is spent or a violation is found. A round runs every combination
-// of level, workload and mode. On a [core.Sequencer], it repeats one of the two modes with hints.
+// of level, workload and mode. On a [core.Sequencer] or a [core.GuardLister], it
+// repeats one of the two modes with hints.
 // If the context ends, Run returns its error and the report so far.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
 	r := &Report{Name: cfg.Name}
@@ -193,7 +194,7 @@ const patience = 10 * time.Minute
 // mode, so that each mode gets them on both sizes of a variant.
 func (v *Violation) fails(open func() core.Manager, w levels.Workload, t *Tally) bool {
 	m := open()
-	again := core.SequencerOf(m) != nil && v.Parallel == (v.Seed/2%2 == 1)
+	again := (core.SequencerOf(m) != nil || core.GuardListerOf(m) != nil) && v.Parallel == (v.Seed/2%2 == 1)
 	if v.run(m, w, t); again && v.Err == nil && v.Forbidden == nil {
 		v.Hints, v.Verdict = true, nil
 		v.run(open(), w, t)
