@@ -15,7 +15,8 @@ import (
 //
 // A workload with a method Reusable() is set up once for all samples of a case. One with a method
 // LongSamples() gets the longer samples of a case with more threads than CPUs. If a method FixedWorkers() int
-// returns a positive number, that replaces Threads for its workload.
+// returns a positive number, that replaces Threads for its workload. If a method Hold() time.Duration does, each
+// sample of its throughput lasts at least so long, unless it reaches MemoryCap.
 type Config struct {
 	Variants []Variant       // the variants to measure; results are in the same order
 	Loads    []workload.Load // a variant skips the workloads that it does not support
@@ -54,6 +55,10 @@ type Config struct {
 	Into func(*result.Stages) *[]result.Row
 	// Facts, if not nil, describes a workload for its rows.
 	Facts func(workload.Load) result.RowFacts
+	// MemoryCap is the growth of the live heap, in bytes, that ends a sample of a workload with a hold. The default
+	// is 1 GiB. The memory limit of the process can end such a sample earlier.
+	MemoryCap int64
+
 	// Untimed turns latency sampling off.
 	Untimed bool
 	// CheckPinning adds a caveat to the run if a pinned headline mode slows a variant that waits.

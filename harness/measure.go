@@ -210,6 +210,9 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		if c.mode.Pinned {
 			r.cpus = m.cfg.CPUs
 		}
+		if hold(c.load) > 0 { // its samples span many cycles of the Go GC anyway
+			r.heapCap, r.steady = newHeapCap(m.cfg.MemoryCap), false
+		}
 		if k.sample > 0 && r.crowded() {
 			r.sample = 1 // what matters is the tail: the few calls in which a worker lost its CPU
 		}
@@ -263,6 +266,11 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		case discard:
 			warm = true
 			try--
+		case r.heapCap != nil && out.slice.Ops > 0: // too long to repeat
+			if c.add(out, k, m.cfg.Clock); out.slice.Capped {
+				m.rec.Caveat(r.heapCap.caveat(c.row.Variant, out.live))
+			}
+			return nil
 		case out.late && try < maxTries/2 && !r.crowded():
 			// As it may be on a busy machine. Where workers take turns some are
 			// always late.

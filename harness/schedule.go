@@ -227,7 +227,11 @@ func (s *schedule) window(t *task, k kind) time.Duration {
 	case k.sample > 0 && t.priority == headline:
 		weight = 4 // enough calls for the tail
 	}
-	return min(weight*min(s.base, maxWindow), maxWindow)
+	window := min(weight*min(s.base, maxWindow), maxWindow)
+	if k.sample == 0 {
+		window = max(window, hold(t.group[0].load))
+	}
+	return window
 }
 
 // ramp goes before the window. It must be long enough for caches and branch

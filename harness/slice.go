@@ -42,6 +42,7 @@ type sliceRun struct {
 	room    int64 // bytes that are mapped before it begins: see makeRoom
 	steady  bool  // force no collection, and so measure no live memory
 	clock   pin.Clock
+	heapCap *heapCap // or nil
 
 	// Written before the barrier opens, then only read.
 	rampEnd, windowEnd int64
@@ -74,7 +75,8 @@ type sliceResult struct {
 	responses          []*hdrhistogram.Histogram // of each worker, in ticks
 	requests, unserved int64
 
-	late bool // a worker missed more than half of the window
+	late bool  // a worker missed more than half of the window
+	live int64 // bytes of the heap before the ramp; 0 in a steady slice
 }
 
 // patience is how long workers may take beyond their time before they count as
@@ -173,8 +175,11 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 	ticks := 1 / r.clock.Nanoseconds(1)
 	r.rampEnd = began + int64(float64(r.ramp)*ticks)
 	r.windowEnd = r.rampEnd + int64(float64(r.window)*ticks)
+	endWatch := r.watchHeap(int64(live))
 	close(start)
-	if err := gather(done); err != nil {
+	err = gather(done)
+	capped := endWatch()
+	if err != nil {
 		close(leave) // for workers that come back after all
 		return nil, err
 	}
@@ -193,6 +198,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 		cycles:  after.NumGC - before.NumGC,
 		pause:   time.Duration(after.PauseTotalNs - before.PauseTotalNs),
 	}
+	out.slice.Capped, out.live = capped, int64(live)
 	usages := []pin.Usage{process}
 	if r.cpus != nil {
 		usages = nil
@@ -239,7 +245,8 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 	}
 	out.counters = grown(counted, r.counters())
 	if broken == nil { // a run that panicked need not be in a state to finish
-		retained := (r.liveHeap() - live) / float64(max(out.units, 1))
+		growth := r.liveHeap() - live
+		retained := growth / float64(max(out.units, 1))
 		metrics, err := finish(run)
 		if err != nil {
 			broken = append(broken, err)
@@ -247,6 +254,9 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 		out.metrics = metrics
 		if !r.steady {
 			out.metrics = append(metrics, workload.Metric{Name: retainedMetric, Value: max(retained, 0)})
+		}
+		if r.heapCap != nil {
+			out.metrics = append(out.metrics, workload.Metric{Name: growthMetric, Value: max(growth, 0) / (1 << 20)})
 		}
 	}
 	runtime.KeepAlive(run)

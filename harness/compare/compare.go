@@ -260,10 +260,13 @@ func (c *Comparison) match(a, b *result.Run, o Options, key func(*result.Row) st
 	return rows
 }
 
-// requireEqualWork withdraws the verdict if one side replayed only part of a trace.
+// requireEqualWork withdraws the verdict if one side replayed only part of a trace, or had shorter samples.
 func (l *Line) requireEqualWork(m matched) {
 	if lacks := append(m.a.Lacks(m.b), m.b.Lacks(m.a)...); len(lacks) > 0 {
 		l.Verdict, l.Why = Undecided, "one side skips part of the work for lack of "+format.List(lacks, "and")
+	}
+	if slices.ContainsFunc(slices.Concat(m.a.Slices, m.b.Slices), func(s result.Slice) bool { return s.Capped }) {
+		l.Verdict, l.Why = Undecided, "the memory cap ended samples early: shorten hold, or raise -memory-cap"
 	}
 }
 

@@ -81,3 +81,20 @@ func TestFewerCPUsAreNoSlowdown(t *testing.T) {
 		}
 	}
 }
+
+func TestCappedSamplesGetNoVerdict(t *testing.T) {
+	for side := range 2 {
+		counts := map[string][]int{"ycsb-a": {2}}
+		runs := [...]*result.Run{onEightCPUs(nil, counts), onEightCPUs(nil, counts)}
+		row := runs[side].Measured()[0]
+		row.Slices[0].Capped = true
+		c, err := Runs(runs[0], runs[1], Options{Confidence: 0.95})
+		if err != nil {
+			t.Fatal(err)
+		}
+		i := slices.IndexFunc(c.Lines, func(l Line) bool { return strings.Contains(l.Why, "memory cap") })
+		if i < 0 || c.Lines[i].Row != row.Name() || c.Lines[i].Verdict != Undecided {
+			t.Errorf("side %d is capped: %+v", side, c.Lines)
+		}
+	}
+}

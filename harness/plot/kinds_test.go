@@ -54,7 +54,8 @@ func TestEveryKindIsDrawn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	charts := slices.Concat(richCharts(), staged, only(machines()[12], "scaling"))
+	charts := slices.Concat(richCharts(), staged, only(machines()[12], "scaling"),
+		only(Charts(readerRun(t)), "reader"))
 	for _, k := range Kinds() {
 		if !slices.ContainsFunc(charts, func(c *Chart) bool { return c.Kind == k.Name }) {
 			t.Errorf("no picture of %s", k.Name)

@@ -62,6 +62,7 @@ var wanting = map[string]string{
 	"store":      "measure two variants or more with xbench run -store",
 	"length":     "measure two variants or more with xbench run -workload ycsb-a/ops=1,ycsb-a/ops=16",
 	"sweep":      "measure several values of a parameter, as with xbench run -duration 20s ",
+	"reader":     "measure it with xbench run -workload ycsb-a,ycsb-a/hold=3s",
 	"endurance":  "measure it with xbench run -endure 5s",
 	"scorecard":  "measure two variants or more on all workloads with xbench run",
 }

@@ -106,13 +106,14 @@ func (m *model) correct() *Section {
 	return s
 }
 
-// parameters shows the sweeps of the main run, or is nil. The section on the store has that of the transaction length.
+// parameters shows the long reader and the sweeps of the main run, or is nil. The section on the store has the sweep
+// of the transaction length.
 func (m *model) parameters() *Section {
 	if len(m.runs) == 0 {
 		return nil
 	}
 	var plots []Block
-	for _, f := range m.figuresOf(m.runs[0], "sweep") {
+	for _, f := range m.figuresOf(m.runs[0], "reader", "sweep") {
 		if f.Chart.Name != "sweep-ops" {
 			plots = append(plots, f)
 		}

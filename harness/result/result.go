@@ -149,7 +149,8 @@ type Slice struct {
 	Seconds       float64       `json:"seconds"`    // wall time of the window
 	WorkerOps     []int64       `json:"worker_ops"` // ops of each worker; they add up to Ops
 	Contamination Contamination `json:"contamination"`
-	CPUs          int           `json:"cpus,omitempty"` // that the workers shared, if they had less than one each
+	CPUs          int           `json:"cpus,omitempty"`   // that the workers shared, if they had less than one each
+	Capped        bool          `json:"capped,omitempty"` // the memory cap ended the window early
 }
 
 // Rate returns the ops per second of all workers together.

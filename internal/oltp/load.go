@@ -27,7 +27,8 @@ type Load struct {
 	updates, aborts  int // in per cent
 	zipf             float64
 	workers, readers int
-	flush            time.Duration
+	flush, hold      time.Duration
+	scan             bool
 	single           bool               // a batch is one transaction
 	operations       func() []operation // drawn once; each worker starts at a random position
 }
@@ -52,6 +53,7 @@ func (f preset) with(named parameter.Values) *Load {
 		preset: f, named: named, rows: int(p["rows"]), length: int(p["ops"]),
 		updates: 100 - int(p["reads"]), aborts: int(p["aborts"]), zipf: p["skew"],
 		workers: int(p["workers"]), readers: int(p["readers"]), flush: time.Duration(p["flush"]),
+		hold: time.Duration(p["hold"]), scan: p["scan"] != 0,
 	}
 	l.single = l.flush > 0 // several flushes could outlast a sample
 	l.operations = sync.OnceValue(l.draw)
@@ -101,6 +103,9 @@ func (l *Load) LongSamples() {}
 
 // FixedWorkers tells package harness the number of workers that the name gives, or 0.
 func (l *Load) FixedWorkers() int { return l.workers }
+
+// Hold tells package harness for how long one reader should stay open, or 0. The reader lasts as long as a run.
+func (l *Load) Hold() time.Duration { return l.hold }
 
 func (l *Load) tables(workers int) []table {
 	if !l.deposits {

@@ -40,6 +40,9 @@ func (f preset) Parameters() []parameter.Spec {
 		{Key: "readers", Max: 256, About: "long readers"},
 		{Key: "flush", Kind: parameter.Duration, Max: float64(10 * time.Millisecond),
 			About: "wait before a writer commits"},
+		{Key: "hold", Kind: parameter.Duration, Max: float64(time.Hour),
+			About: "time for which one reader stays open", Note: "; also the length of a sample"},
+		{Key: "scan", Kind: parameter.Bool, Max: 1, About: "the reader of hold scans the tables"},
 	}
 }
 
@@ -69,6 +72,9 @@ func Find(name string) (*Load, error) {
 	given, err := parameter.Parse(name, families[i].Parameters())
 	if err != nil {
 		return nil, fmt.Errorf("workload %w", err)
+	}
+	if given["scan"] != 0 && given["hold"] == 0 {
+		return nil, fmt.Errorf("workload %q: scan needs a reader that stays open; add a time such as /hold=3s", name)
 	}
 	return families[i].with(given), nil
 }

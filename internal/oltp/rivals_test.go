@@ -23,18 +23,27 @@ var rivals = flag.String("rivals", "epoch,hekaton,epoch@9177428",
 // sample of each rival in each case, in random order. Each commit has its own process; see docs/store.md.
 // Two processes of one program differ by a few per cent for as long as they live, so each iteration has new ones.
 func BenchmarkRivals(b *testing.B) {
-	names, binaries := strings.Split(*rivals, ","), map[string]string{}
 	var cases []string
 	for _, workers := range []int{runtime.GOMAXPROCS(0), 256} {
 		for _, family := range Families() {
 			cases = append(cases, fmt.Sprint(family, " ", workers))
 		}
 	}
+	compareRivals(b, cases)
+}
+
+// BenchmarkTrace does the same for the reduced form of the built-in trace, which the scorecard's column has.
+func BenchmarkTrace(b *testing.B) {
+	compareRivals(b, []string{fmt.Sprint("trace ", runtime.GOMAXPROCS(0))})
+}
+
+func compareRivals(b *testing.B, cases []string) {
+	names, binaries := strings.Split(*rivals, ","), map[string]string{}
 	rates := make([][]rank.Series, len(names))
 	for i, name := range names {
 		rates[i] = make([]rank.Series, len(cases))
 		if _, commit, _ := strings.Cut(name, "@"); binaries[commit] == "" {
-			binaries[commit] = buildSampler(b, commit)
+			binaries[commit] = build(b, "testdata/sampler", commit)
 		}
 	}
 	rng := rand.New(rand.NewPCG(1, 0))
@@ -42,6 +51,7 @@ func BenchmarkRivals(b *testing.B) {
 		samplers := map[string]*sampler{}
 		for commit, binary := range binaries {
 			samplers[commit] = startSampler(b, binary)
+			samplers[commit].ask(b, "rwmutex tpc-b 2 0") // the first sample maps the heap
 		}
 		for k, c := range cases {
 			for _, i := range rng.Perm(len(names)) {
@@ -77,9 +87,9 @@ func command(b *testing.B, name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// buildSampler builds testdata/sampler in a commit, or in the working tree if that is "".
-func buildSampler(b *testing.B, commit string) (binary string) {
-	source, binary := "testdata/sampler", filepath.Join(b.TempDir(), "sampler.exe")
+// build compiles the program in the folder source in a commit, or in the working tree if that is "".
+func build(b *testing.B, source, commit string) (binary string) {
+	binary = filepath.Join(b.TempDir(), "sampler.exe")
 	if commit != "" {
 		clone := b.TempDir()
 		must(b, command(b, "git", "clone", "--quiet", "--shared", "--no-checkout", "../..", clone).Run())
@@ -91,21 +101,19 @@ func buildSampler(b *testing.B, commit string) (binary string) {
 	return binary
 }
 
-// A sampler is a process of that program.
+// A sampler is a process of such a program.
 type sampler struct {
 	cmd *exec.Cmd
 	in  io.WriteCloser
 	out io.Reader
 }
 
-func startSampler(b *testing.B, binary string) *sampler {
-	cmd := command(b, binary)
+func startSampler(b *testing.B, binary string, args ...string) *sampler {
+	cmd := command(b, binary, args...)
 	in, inErr := cmd.StdinPipe()
 	out, outErr := cmd.StdoutPipe()
 	must(b, errors.Join(inErr, outErr, cmd.Start()))
-	s := &sampler{cmd, in, out}
-	s.ask(b, "rwmutex tpc-b 2 0") // the first sample maps the heap
-	return s
+	return &sampler{cmd, in, out}
 }
 
 // ask sends one line, and returns the answer.

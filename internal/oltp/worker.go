@@ -14,7 +14,7 @@ const stepTransactions = 8
 
 var errGivenUp = errors.New("the client has rolled back")
 
-// A worker is a session. Once in each step it yields its CPU after a transaction's first
+// A worker is a session. At regular intervals it yields its CPU after a transaction's first
 // operation, as a session does while it waits for its client. All workers therefore have a
 // transaction open within milliseconds. Preemption alone would take seconds to reach that state
 // with 256 workers, and would delay the vacuum as long.
@@ -27,6 +27,8 @@ type worker struct {
 	at    int
 	yield bool // after the next operation
 	owed  int  // grows by the per cent of aborts; the client rolls back when it reaches 100
+
+	uncounted int64 // steps that run.steps lacks
 
 	added              int64 // to each table, by committed transactions
 	commits, conflicts int64
@@ -58,7 +60,7 @@ func (w *worker) batch() (commits int) {
 	if w.run.load.single {
 		n = 1
 	}
-	w.yield = w.attempts%stepTransactions == 0
+	w.yield = w.attempts%w.run.pause == 0
 	w.attempts += int64(n)
 	for range n {
 		switch err := w.transact(); {
@@ -72,7 +74,10 @@ func (w *worker) batch() (commits int) {
 		}
 	}
 	w.commits += int64(commits)
-	w.run.stepped()
+	if w.uncounted++; w.uncounted >= min(countedSteps, w.run.period) {
+		w.run.stepped(w.uncounted)
+		w.uncounted = 0
+	}
 	return commits
 }
 

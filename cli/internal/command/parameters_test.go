@@ -104,3 +104,19 @@ func TestStoredNameNeedNotHaveValidParameters(t *testing.T) {
 		t.Errorf("%q, %v", name, err)
 	}
 }
+
+func TestLongReader(t *testing.T) {
+	dir := t.TempDir()
+	succeed(t, brief(dir, "-variant", "rwmutex,epoch", "-memory-cap", "500", "-workload",
+		"ycsb-a/rows=1000,ycsb-a/rows=1000/hold=1ms")...)
+	file := resultFile(t, dir)
+	for _, row := range loadRun(t, file).Measured() {
+		_, held := row.Param("hold")
+		if _, retains := row.Metric("retained-versions"); retains != held || row.GC != "ballast" {
+			t.Errorf("%s has the metrics %v", row.Name(), row.Metrics)
+		}
+	}
+	out, _ := succeed(t, "plot", file, "-kind", "reader", "-o", filepath.Join(dir, "plots"))
+	contains(t, out, "reader-throughput.svg", "reader-versions.svg")
+	refuses(t, exit.Usage, "add a time such as /hold=3s", brief(dir, "-workload", "ycsb-a/scan=true")...)
+}

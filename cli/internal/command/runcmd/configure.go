@@ -125,6 +125,10 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if cfg.Modes, err = chosenModes(f, pinned); err != nil {
 		return nil, exit.UsageError(err)
 	}
+	if f.gc == "" && slices.ContainsFunc(cfg.Loads, holdsReader) { // such samples are too long to go without the Go GC
+		cfg.Modes = []harness.Mode{{Pinned: pinned != flagset.PinnedFalse, GC: harness.GCBallast}}
+	}
+	cfg.MemoryCap = int64(f.memoryCap) << 20
 	cfg.CheckPinning, cfg.MayUnpin = !f.costs && !cfg.Paced, f.pinned != flagset.PinnedTrue
 	if plan, err = planStages(f, cfg, chosen, m, begun); err != nil {
 		return nil, exit.UsageError(err)
@@ -241,7 +245,8 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, m m
 		return nil, errors.New("-costs and -pace have no scorecard: leave out -endure and -store")
 	case !p.scorecard && !slices.ContainsFunc(cfg.Loads, needsOnlySessions) && !slices.ContainsFunc(chosen, func(v variants.Variant) bool { return !base.SessionsOnly(v) }):
 		return nil, fmt.Errorf("%s offers only sessions, but every chosen workload makes plain calls: choose session-guarded or ycsb-a with -workload", chosen[0].Name)
-	case p.endurance.Length == 0 && (flagset.IsSet(f.set, "goroutines") || flagset.IsSet(f.set, "memory-cap")):
+	case p.endurance.Length == 0 && (flagset.IsSet(f.set, "goroutines") ||
+		flagset.IsSet(f.set, "memory-cap") && !slices.ContainsFunc(cfg.Loads, holdsReader)):
 		return nil, errors.New("-goroutines and -memory-cap apply to the endurance run, which this run skips: give -endure 5s")
 	case !store && flagset.IsSet(f.set, "rows"):
 		return nil, errors.New("-rows applies to the store stage, which this run skips: give -store, or a workload such as tpc-b/rows=5000")

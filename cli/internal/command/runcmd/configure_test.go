@@ -372,3 +372,17 @@ func TestRunFactsByFlags(t *testing.T) {
 		}
 	}
 }
+
+func TestMemoryCapReachesTheSamples(t *testing.T) {
+	f, fs := newRunFlags(io.Discard)
+	if err := fs.Parse([]string{"-workload", "ycsb-a/hold=10s", "-memory-cap", "300", "-variant", "epoch"}); err != nil {
+		t.Fatal(err)
+	}
+	plan := planOn(t, machineOf(2, 1), f)
+	if cfg := plan.workloads; cfg.MemoryCap != 300<<20 || len(cfg.Modes) != 1 || cfg.Modes[0].GC != harness.GCBallast {
+		t.Errorf("a cap of %d bytes in the modes %v", cfg.MemoryCap, cfg.Modes)
+	}
+	if d := plan.expected(new(result.Run)); d < 2*time.Minute {
+		t.Errorf("six samples of 10 s at two thread counts are announced as %v", d)
+	}
+}

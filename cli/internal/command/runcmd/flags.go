@@ -77,7 +77,9 @@ func (f *stageFlags) define(fs *flag.FlagSet) {
 	fs.IntVar(&f.rows, "rows", oltp.DefaultRows, fmt.Sprintf("the store has `N` rows (default: %d; with -quick %d)", oltp.DefaultRows, quickRows))
 	fs.Func("endure", fmt.Sprintf("length of each variant's endurance run, a `DURATION` such as 10m;\n\t0 skips it (default: %v; with -quick %v)", endurance, quickEndurance), f.setEndure)
 	fs.IntVar(&f.goroutines, "goroutines", 0, fmt.Sprintf("the endurance run has `N` goroutines\n\t(default: %d for each CPU, at least %d)", goroutinesPerCPU, leastGoroutines))
-	fs.IntVar(&f.memoryCap, "memory-cap", 0, "stop an endurance run when the live heap has grown by `MIB`\n\t(default: 2 for each goroutine, at least 128, within the memory limit)")
+	fs.IntVar(&f.memoryCap, "memory-cap", 0, "stop an endurance run, or a sample with the parameter hold, when the\n"+
+		"\tlive heap has grown by `MIB` (default: 2 for each goroutine and at\n"+
+		"\tleast 128, or 1024 with hold; within the memory limit)")
 }
 
 func (f *stageFlags) setEndure(s string) (err error) {

@@ -9,6 +9,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/oltp"
 	"xidlab/variants"
 )
 
@@ -20,6 +21,12 @@ func needsOnlySessions(l workload.Load) bool {
 func onStore(l workload.Load) bool { return workloads.Facts(l).Kind.OnStore() }
 
 func yields(l workload.Load) bool { return workloads.Facts(l).Kind == result.KindStore }
+
+// holdsReader reports whether l keeps a reader open for a whole sample.
+func holdsReader(l workload.Load) bool {
+	store, ok := l.(*oltp.Load)
+	return ok && store.Hold() > 0
+}
 
 // addReducedTraces adds the reduced form of each trace that a chosen variant cannot replay for lack of plain calls.
 // One writer is too few for the sessions of a trace, so nothing is reduced for such a variant alone.

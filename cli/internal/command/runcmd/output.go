@@ -106,13 +106,13 @@ func writeDrawings(page *report.Report, r *result.Run, stem string) (paths strin
 	return paths, cmp.Or(err, plotErr)
 }
 
-// mainPlot returns the plot to open first. It is the one that opens the report, except that a sweep says more than
-// the overview. charts must not be empty.
+// mainPlot returns the plot to open first. It is the one that opens the report, except that a long reader or a
+// sweep says more than the overview. charts must not be empty.
 func mainPlot(page *report.Report, charts []*plot.Chart) *plot.Chart {
 	if f := cmp.Or(page.Curve, page.Slide); f != nil {
 		return f.Chart
 	}
-	for _, kind := range []string{"sweep", "overview"} {
+	for _, kind := range []string{"reader", "sweep", "overview"} {
 		if found, err := plot.Select(charts, kind); err == nil {
 			return found[0]
 		}

@@ -44,6 +44,7 @@ EXAMPLES
   xbench run -variant rwmutex,epoch -workload txn  two variants, one workload
   xbench run -workload txn-snapshot/active=1000    1000 idle open transactions
   xbench run -workload ycsb-a/ops=10/reads=80      your mix in the store (see xbench list)
+  xbench run -workload ycsb-a,ycsb-a/hold=1s       beside a reader that stays open
   xbench run -variant epoch,epoch/block=512        a variant with a parameter
   xbench run -trace shop.trace -pace 1x            a trace at its recorded pace
   xbench run -threads 2 -cpus 0,2 -duration 10m    longer, on chosen CPUs

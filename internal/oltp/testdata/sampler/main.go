@@ -1,5 +1,6 @@
 // Command sampler takes the samples of BenchmarkRivals, which also builds it in other commits. For each line
-// "VARIANT WORKLOAD WORKERS SEED" of its input, it prints the commits per second on a new store.
+// "VARIANT WORKLOAD WORKERS SEED" of its input, it prints the commits per second on a new store. For the
+// workload "trace", it prints the transactions per second of a replay.
 package main
 
 import (
@@ -11,6 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"xidlab/harness/trace"
+	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
 	"xidlab/internal/oltp"
 	"xidlab/variants"
@@ -36,12 +39,22 @@ func main() {
 		if i < 0 {
 			log.Fatalf("unknown variant %q: xbench list names them", variant)
 		}
-		run, err := loads[slices.Index(oltp.Families(), family)].Start(all[i].New(), workers, seed)
+		var load workload.Load
+		if family == "trace" {
+			load = reducedTrace()
+		} else {
+			load = loads[slices.Index(oltp.Families(), family)]
+		}
+		run, err := load.Start(all[i].New(), workers, seed)
 		if err != nil {
 			log.Fatal(err)
 		}
-		drive(run, workers, ramp)
-		rate := drive(run, workers, window)
+		steps := 1
+		if family == "trace" {
+			steps = 16 // its step is about as short as a reading of the time
+		}
+		drive(run, workers, steps, ramp)
+		rate := drive(run, workers, steps, window)
 		if _, err := run.Finish(); err != nil {
 			log.Fatal(err)
 		}
@@ -50,8 +63,25 @@ func main() {
 	}
 }
 
-// drive returns the commits per second. The workers read the time themselves, because a timer would need a CPU.
-func drive(run workload.Run, workers int, length time.Duration) float64 {
+var reducedTrace = sync.OnceValue(func() workload.Load {
+	recorded, err := trace.Pgbench()
+	if err != nil {
+		log.Fatal(err)
+	}
+	var full workload.Load
+	if full, err = replay.NewLoad("pgbench", recorded, 0); err != nil {
+		log.Fatal(err)
+	}
+	reducible, ok := full.(interface{ Reduced() *replay.Load })
+	if !ok {
+		log.Fatal("this commit has no reduced trace: choose 9177428 or a later one")
+	}
+	return reducible.Reduced().WithoutHeapGrowth()
+})
+
+// drive returns the commits per second. The workers read the time themselves after so many steps, because a timer
+// would need a CPU.
+func drive(run workload.Run, workers, steps int, length time.Duration) float64 {
 	var wg sync.WaitGroup
 	var commits atomic.Int64
 	start := time.Now()
@@ -59,7 +89,9 @@ func drive(run workload.Run, workers int, length time.Duration) float64 {
 		wg.Go(func() {
 			w, n := run.Worker(i), 0
 			for time.Since(start) < length {
-				n += w.Step(nil)
+				for range steps {
+					n += w.Step(nil)
+				}
 			}
 			commits.Add(int64(n))
 		})

@@ -1,0 +1,86 @@
+package plot
+
+import (
+	"slices"
+	"strings"
+
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
+	"xidlab/internal/scorecard"
+)
+
+// reader draws the throughput and the old versions beside a reader that stays open. The throughput has the same
+// workloads without that reader too, if the run has them.
+func (d *drawing) reader() []*Chart {
+	held := slices.DeleteFunc(d.rows(), func(row *result.Row) bool {
+		_, ok := row.Metric(oltp.RetainedVersions)
+		return !ok
+	})
+	held, mode := d.inOneMode(held)
+	mixes, threads := map[string]bool{}, map[string]int{}
+	for _, row := range held {
+		mix, _ := splitReader(row)
+		mixes[mix], threads[mix] = true, max(threads[mix], row.Threads)
+	}
+	const perSecond, kept = "thousand commits per second", "thousand old versions"
+	rates := &Chart{
+		Name: "reader-throughput", title: "Throughput beside a long reader", yLabel: perSecond, grouped: true,
+		subtitle: perSecond + "; higher is better",
+		figure:   figure{text: plain, name: perSecond, order: 1},
+	}
+	versions := &Chart{
+		Name: "reader-versions", title: "Versions that a long reader retains", yLabel: kept, grouped: true,
+		subtitle: kept + " at the end of a sample; lower is better",
+		figure:   figure{text: plain, name: kept, order: -1},
+	}
+	var capped []string
+	for _, row := range d.rows() {
+		mix, reader := splitReader(row)
+		if !mixes[mix] || row.Threads != threads[mix] || row.Mode() != mode {
+			continue
+		}
+		const kilo = 1e3
+		panel, look := join(mix, format.Plural(row.Threads, "worker"), mode), d.looks[row.Variant]
+		rate := d.figures(row).Rate
+		rates.dot(panel, reader, row.Variant, look,
+			point{y: rate.Median / kilo, lo: rate.Lo / kilo, hi: rate.Hi / kilo, hollow: d.doubtful(row)})
+		if n, ok := row.Metric(oltp.RetainedVersions); ok {
+			versions.dot(panel, reader, row.Variant, look, single(n/kilo, false, ""))
+		}
+		if slices.ContainsFunc(row.Slices, isCapped) && !slices.Contains(capped, row.Variant) {
+			capped = append(capped, row.Variant)
+		}
+	}
+	d.caption(rates, "Medians of the samples. A scanning reader competes with the workers for the CPUs.")
+	d.caption(versions, "Medians of the samples. Without a list of its guards, a design keeps every version.")
+	if len(capped) > 0 {
+		for _, c := range []*Chart{rates, versions} {
+			c.caveat("The memory cap ended samples of " + format.List(capped, "and") + " early, which flatters them.")
+		}
+	}
+	return append(rates.dotted("reader"), versions.dotted("reader")...)
+}
+
+func isCapped(s result.Slice) bool { return s.Capped }
+
+// splitReader names the workload of a row without its reader and its defaults, and describes that reader.
+func splitReader(row *result.Row) (mix, reader string) {
+	specs := scorecard.WorkloadSpecs(row)
+	values, _ := parameter.Parse(row.FullName(), specs)
+	switch hold := parameter.Duration.Format(values["hold"]); {
+	case values["hold"] == 0:
+		reader = "no reader"
+	case values["scan"] == 0:
+		reader = "idle for " + hold
+	default:
+		reader = "scanning for " + hold
+	}
+	for _, s := range specs {
+		if values[s.Key] == s.Default || s.Key == "hold" || s.Key == "scan" || s.Key == workers {
+			delete(values, s.Key)
+		}
+	}
+	return strings.ReplaceAll(values.Name(row.Workload, specs), "/", ", "), reader
+}
