@@ -26,6 +26,7 @@
 //	a guard, beyond its snapshot        3  4  slot (claim, publish); call, slot (free), deferred prunes
 //	a visit to a locked hash table      2  4  call, hash, bucket, entry
 //
+// The target of Rollback does not count the update that announces an abort to the lookups of its owner.
 // Includes of an old xid is inlined and loads the xid and the snapshot's bound: 2 R. A serializable
 // transaction is a guarded transaction plus 23 table visits: three for each key read, two for each
 // key written and seven for its own record. The terms in L are design goals, and a factor of 1.2 or

@@ -22,9 +22,9 @@ var sessionPrograms = []Program{
 
 	// Guards.
 	{Name: "session-guarded-commit", Text: "g=c.Retain c.Release(g) x=c.Begin; c.Commit(x) || s=Snapshot Includes(s, x) Includes(s, x); Status(x)",
-		About: "the same for a session that has taken a guard before"},
+		About: "the commit of a session that has taken a guard changes the answer of an earlier snapshot"},
 	{Name: "session-guarded-race", Text: "g=c.Retain c.Release(g) x=c.Begin y=Begin; c.Commit(x) || Commit(y) || s=Snapshot; Includes(s, x) Includes(s, y)",
-		About: "such a commit and a plain one advance the clock at once, beside a snapshot"},
+		About: "a guarded and a plain commit advance the clock at once, beside a snapshot"},
 	{Name: "session-retain-first", Text: "x=Begin; g=c.Retain Includes(g, x) || Commit(x) OldestRequired; OldestRequired",
 		About: "the horizon passes the first guard of a session"},
 	{Name: "session-retain", Text: warm + "x=Begin; g=c.Retain Includes(g, x) || Commit(x) OldestRequired; OldestRequired",

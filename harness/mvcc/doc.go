@@ -15,6 +15,9 @@
 // manager is ReservesUniqueKey, which must be atomic with the claim of the key. The
 // manager calls back only to write a stamp, when the caller holds no latch.
 //
+// With [Options.Unlatched], most reads use a copy of the row's newest versions instead, which
+// a sequence lock protects.
+//
 // # Hint bits
 //
 // A version records the known outcomes of its creator and deleter. The manager decides

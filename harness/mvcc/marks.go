@@ -7,8 +7,8 @@ import (
 	"xidlab/core"
 )
 
-// This file has the store's duties towards a [core.SessionManager]. Every lookup of a mark is under the
-// latch of its version, and so is every change of a mark.
+// This file has the store's duties towards a [core.SessionManager]. Every change of a mark is under the
+// latch of its version. So is every lookup, unless the session allows otherwise; see [rowCopy].
 
 // open returns a session whose write-back goes to the versions of t. A manager with a limit reports
 // that it is full by a panic, which open returns as an error.

@@ -16,7 +16,7 @@ import (
 // at 11 finds nothing, and takes the latch.
 //
 // The copy gives the answer that [chain.find] would give. Whoever adds a version, ends one, or replaces or removes a
-// mark publishes the copy before it releases the latch. So a reader that finds the same even sequence number before
+// mark updates the copy before it releases the latch. So a reader that finds the same even sequence number before
 // and after its lookups could have held the latch for that time. Any other reader discards its result. The vacuum does
 // not publish when it removes a committed version, because no guard chooses that version anyway.
 //

@@ -12,7 +12,8 @@ import (
 
 // TestAccesses counts what the operations in the table of costs do to shared memory,
 // alone and on a warm manager.
-// With the clock's rhythm in this build every second tick leaves its mark clear.
+// With the clock's rhythm in this build every second tick leaves its mark clear. The updates of the cases with a
+// fence are those of the clock, so their lookups push nothing (I21, I22).
 func TestAccesses(t *testing.T) {
 	var conn core.Session
 	for _, c := range []struct {
@@ -28,9 +29,17 @@ func TestAccesses(t *testing.T) {
 		{"Includes, on the log", 64, func(m *Manager, s core.Snapshot) { s.Includes(2) }, "0 updates, 0 stores, 1 reads"},
 		{"Includes, in progress", 64, func(m *Manager, s core.Snapshot) { s.Includes(1) }, "0 updates, 0 stores, 2 reads"},
 		{"Includes, below all unfinished", 64, func(m *Manager, s core.Snapshot) { s.Includes(0) }, "0 updates, 0 stores, 0 reads"},
+		{"Includes, in progress, in a new snapshot", 64, func(m *Manager, _ core.Snapshot) {
+			m.clock.Fence()
+			m.Snapshot(core.None).Includes(1)
+		}, "2 updates, 0 stores, 10 reads"},
+		{"Includes, the owner", 64, func(m *Manager, s core.Snapshot) {
+			m.clock.Fence()
+			s.WithOwner(1).Includes(1)
+		}, "2 updates, 0 stores, 4 reads"},
 		{"Status, decided", 64, func(m *Manager, s core.Snapshot) { m.Status(2) }, "0 updates, 0 stores, 3 reads"},
 		{"AllocateCommitted", 64, func(m *Manager, s core.Snapshot) { m.AllocateCommitted() }, "1 updates, 1 stores, 3 reads"},
-		{"Begin, Rollback", 64, func(m *Manager, s core.Snapshot) { _ = m.Rollback(m.Begin()) }, "2 updates, 1 stores, 6 reads"},
+		{"Begin, Rollback", 64, func(m *Manager, s core.Snapshot) { _ = m.Rollback(m.Begin()) }, "3 updates, 1 stores, 6 reads"},
 		{"OldestActive", 64, func(m *Manager, s core.Snapshot) { m.OldestActive() }, "0 updates, 0 stores, 5 reads"},
 		{"Retain, Release", 64, func(m *Manager, s core.Snapshot) { m.Retain(core.None).Release() }, "3 updates, 1 stores, 12 reads"},
 		{"Begin, Commit of a session", 64, func(*Manager, core.Snapshot) { _, _ = conn.Begin(); _ = conn.Commit() }, "2 updates, 1 stores, 4 reads"},

@@ -25,7 +25,18 @@ func (m *Manager) Commit(x core.Xid) error {
 
 // Rollback aborts x, at the cost of a Commit and one more CAS of the status word (I21). An abort obtains a CSN too, so
 // that a snapshot can tell which transactions were in progress when it was taken.
-func (m *Manager) Rollback(x core.Xid) error { return m.finish("rollback", x, status.Aborted) }
+func (m *Manager) Rollback(x core.Xid) error {
+	if s := m.log.Cached(x); s.Has(x) { // the usual case of finish, as in Commit
+		c := m.log.Cell(s, x)
+		w := status.Word(c.Load())
+		if w.State() == status.InProgress && !s.Reused() && c.CompareAndSwap(uint64(w), uint64(w.Finishing())) { // I21
+			if _, ok := status.Decide(c, w.Finishing(), status.Aborted, &m.clock); ok {
+				return nil
+			}
+		}
+	}
+	return m.finish("rollback", x, status.Aborted)
+}
 
 // finish commits or aborts x. op names the operation in an error.
 func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {

@@ -25,20 +25,23 @@
 //     sources do not say whether Hekaton's do. Commit itself always obtains one.
 //   - There is no log, as in every variant, so a transaction that has its end timestamp has committed. It
 //     cannot abort in the Preparing state, and readers need no speculative reads and no commit dependencies.
-//   - The slot has no Aborted or Terminated state, and a reader never rereads a version. The store undoes
-//     an abort before Rollback, and reads a mark under its latch.
+//   - The slot has no Aborted or Terminated state. The store undoes an abort before Rollback, and discards the answer
+//     for a mark that has changed during its lookup.
+//   - The vacuum also removes the versions between two guards, as for every design with CSNs. The sources describe
+//     only a watermark.
 //   - Only guards hold the horizon back. Hekaton's watermark is the oldest start of any running transaction.
 //
 // These count against it:
 //
-//   - The store locks a whole stripe of a table to read a version or to write its stamp, where Hekaton uses no latches.
+//   - The store locks a whole stripe of a table to write a version or its stamp, where Hekaton uses no latches. So does
+//     a reader, unless it finds its version in the copy of the row; see the store's option Unlatched.
 //     Write-back also searches the version chain from its newest end. docs/designs.md has the measured cost.
-//   - A reader waits for a writer that has said preparing but has not published its end timestamp, and keeps its latch meanwhile.
+//   - A reader waits for a writer that has said preparing but has not published its end timestamp, and keeps any latch meanwhile.
 //     Hekaton's readers continue, and wait only before they return results. The sources do not say how it orders these two steps.
 //   - A writer conflicts with a transaction that rolls back until the undo has reached that version. Hekaton's
 //     writer sees the Aborted state at once.
 //   - Horizon scans every slot that was ever used, where Hekaton scans only the running transactions.
-//   - A stamp that is later than the snapshot costs a call of the view, not only a comparison.
+//   - Without the store's option Intervals, a stamp that is later than the snapshot costs a call of the view.
 //
 // These follow from the contract of [core.SessionManager] and from the store:
 //

@@ -49,7 +49,7 @@
 //   - A worker's snapshot, state and log pointer share a cache line, so its Retain makes other readers miss.
 //   - A session caches the LCBs of at most 1024 workers, so that many sessions fit in memory. Close drops the cache.
 //   - There is one horizon. LeanStore has a watermark for each worker, and a second one that ignores
-//     long readers, with a graveyard index and the merging of intermediate versions.
+//     long readers, with a graveyard index. Here only the store's vacuum removes intermediate versions.
 //   - Read committed takes a guard for each statement. That guard and a writer's xid hold the horizon
 //     back, where LeanStore leaves such a worker out of the watermarks.
 //   - Bulk inserts and deterministic updates do not store a commit timestamp in their versions.

@@ -279,6 +279,27 @@ func (m *Manager) Commit(x core.Xid) error {
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
+	if s := m.log.Cached(x); s.Has(x) {
+		c := m.log.Cell(s, x)
+		w := status.Word(c.Load())
+		if fault.On == "epoch/fast-rollback-trusts-reused" && (w.State() == status.InProgress && c.CompareAndSwap(uint64(w), uint64(w.Finishing()))) ||
+			fault.On != "epoch/fast-rollback-trusts-reused" && (fault.On == "epoch/abort-unannounced" && (w.State() == status.InProgress && !s.Reused()) ||
+				fault.On != "epoch/abort-unannounced" && (w.State() == status.InProgress && !s.Reused() && c.CompareAndSwap(uint64(w), uint64(w.Finishing())))) {
+			if fault.On == "epoch/fast-rollback-overwrites" {
+				if c.Store(uint64(status.New(status.Aborted, m.clock.Obtain()))); true {
+					return nil
+				}
+			} else if fault.On == "epoch/abort-unannounced" {
+				if _, ok := status.Decide(c, w, status.Aborted, &m.clock); ok {
+					return nil
+				}
+			} else {
+				if _, ok := status.Decide(c, w.Finishing(), status.Aborted, &m.clock); ok {
+					return nil
+				}
+			}
+		}
+	}
 	return m.finish("rollback", x, status.Aborted)
 }
 
@@ -309,10 +330,6 @@ func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
 					w = w.Finishing()
 				}
 				if fault.On == "epoch/fast-finish-overwrites" {
-					if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
-						return nil
-					}
-				} else if fault.On == "epoch/fast-rollback-overwrites" {
 					if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
 						return nil
 					}
@@ -2068,4 +2085,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x76d6f0421aa73ba0
+const Edits = 0x6d02c9eeacb97cf9

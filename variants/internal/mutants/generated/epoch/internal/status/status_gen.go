@@ -362,7 +362,7 @@ func (w Word) Open() bool {
 }
 
 func (w Word) NeedsFinishing(outcome State) bool {
-	if fault.On == "epoch/abort-unannounced" {
+	if fault.On == "epoch/retry-abort-unannounced" {
 		return w.State() == Watched
 	} else if fault.On == "epoch/watched-abort-unannounced" {
 		return w.State() == Watched && outcome != Aborted || w.State() == InProgress && outcome == Aborted
