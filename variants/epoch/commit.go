@@ -18,9 +18,11 @@ func (m *Manager) Commit(x core.Xid) error {
 			if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
 				return nil
 			}
+		} else if w.State() == status.Watched {
+			return m.finish("commit", x, status.Committed)
 		}
 	}
-	return m.finish("commit", x, status.Committed)
+	return m.finishSlow("commit", x, status.Committed)
 }
 
 // Rollback aborts x, at the cost of a Commit and one more CAS of the status word (I21). An abort obtains a CSN too, so

@@ -258,6 +258,8 @@ func (m *Manager) Commit(x core.Xid) error {
 				if c.CompareAndSwap(uint64(w), uint64(status.New(status.Committed, csn))) {
 					return nil
 				}
+			} else if w.State() == status.Watched {
+				return m.finish("commit", x, status.Committed)
 			}
 		} else {
 			if w := status.Word(c.Load()); fault.On == "epoch/fast-finish-trusts-reused" && (w.State() == status.InProgress) ||
@@ -272,10 +274,12 @@ func (m *Manager) Commit(x core.Xid) error {
 						return nil
 					}
 				}
+			} else if w.State() == status.Watched {
+				return m.finish("commit", x, status.Committed)
 			}
 		}
 	}
-	return m.finish("commit", x, status.Committed)
+	return m.finishSlow("commit", x, status.Committed)
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
@@ -2085,4 +2089,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x6d02c9eeacb97cf9
+const Edits = 0xeb0ad54532c30d4a

@@ -2064,8 +2064,10 @@ func (d *Directory) Lookup(x core.Xid, csn uint64) (bool, error) {
 			}
 			if fault.On == "epoch/lookup-pushes-reused" && (w.State() == status.InProgress &&
 				d.log.words.PushLookup(&s.array[j], w, s.initial.Begun(), csn)) ||
-				fault.On != "epoch/lookup-pushes-reused" && (w.State() == status.InProgress && !s.reused.Load() &&
-					d.log.words.PushLookup(&s.array[j], w, s.initial.Begun(), csn)) {
+				fault.On != "epoch/lookup-pushes-reused" && (fault.On == "epoch/push-lowers" && (false &&
+					d.log.words.PushLookup(&s.array[j], w, s.initial.Begun(), csn)) ||
+					fault.On != "epoch/push-lowers" && (w.State() == status.InProgress && !s.reused.Load() &&
+						d.log.words.PushLookup(&s.array[j], w, s.initial.Begun(), csn))) {
 				return false, nil
 			}
 		}
