@@ -21,6 +21,7 @@ type session struct {
 	shared int      // how many more xids the session takes from the shared cursors
 	closed bool
 	ticks  bool // it has captured the logical clock since its last commit, so the next one must advance that
+	pushed bool // a commit has lost its first CAS
 	lease  guards.Lease
 	cursor allocator.Cursor
 	_      [120]byte
@@ -93,16 +94,23 @@ func (s *session) Commit() error {
 	m, x := s.m, s.xid
 	if seg := m.log.Cached(x); seg.Has(x) {
 		// Fast path. The word need not be loaded first: the CAS fails if another thread has changed it since Begin (I1).
-		c, begun, ok := m.log.Cell(seg, x), seg.Initial().Begun(), false
-		if !s.ticks {
-			_, ok = status.Decide(c, begun, status.Committed, &m.clock)
-		} else if c.Load() == uint64(begun) { // a failed attempt would advance the clock for nothing
-			ok = c.CompareAndSwap(uint64(begun), uint64(status.New(status.Committed, m.clock.Advance())))
+		// But it has then advanced the clock for nothing, so a session that readers are likely to push does load it.
+		c, w, ok := m.log.Cell(seg, x), seg.Initial().Begun(), false
+		if s.ticks || s.pushed {
+			if w = status.Word(c.Load()); w.State() != status.InProgress || seg.Reused() {
+				return s.finished(m.Commit(x))
+			}
+		}
+		if s.ticks {
+			ok = c.CompareAndSwap(uint64(w), uint64(status.New(status.Committed, m.clock.Advance())))
+		} else {
+			_, ok = status.Decide(c, w, status.Committed, &m.clock)
 		}
 		if ok {
 			s.xid, s.ticks = core.None, false
 			return nil
 		}
+		s.pushed = true
 	}
 	return s.finished(m.Commit(x))
 }

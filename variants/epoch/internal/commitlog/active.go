@@ -6,9 +6,9 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// SkipFinished moves x past a few finished xids below limit.
+// SkipFinished moves x past a run of finished xids below limit.
 func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
-	for limit = min(limit, x+shortScan); x < limit; x++ {
+	for limit = min(limit, x+core.Xid(d.log.Thresholds.ShortScan)); x < limit; x++ {
 		if _, c := d.Recent(x); c == nil || status.Word(c.Load()).Unfinished() {
 			break // no check of Reused is needed: if the array was reused, x has finished too
 		}

@@ -13,9 +13,6 @@ type Horizon struct {
 	CSN uint64
 }
 
-// shortScan is how many words a scan reads before it sets up the general loop.
-const shortScan = 4
-
 // Advance moves h toward limit. It stops at the first xid that is active, or that committed after the CSN of the oldest
 // guard. It does not push, because stopping early is always safe.
 func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
@@ -24,7 +21,7 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 	}
 	d := l.Current()
 	// I13: no check of Reused is needed. A commit in a reused array is newer than the oldest guard, and stops the scan.
-	for range shortScan {
+	for range l.Thresholds.ShortScan {
 		_, c := d.Recent(h.Xid)
 		if c == nil {
 			break

@@ -118,13 +118,18 @@ func (l *Log) tooOld() error {
 	return core.ErrTooOld
 }
 
-// RolledBack reports whether x, the owner of the snapshot at csn, has aborted. It uses the current directory instead of
-// d if d does not cover x yet (see core.Snapshot.WithOwner), or if x's array was reused.
+// RolledBack reports whether x, the owner of the snapshot at csn, has aborted.
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
-	l := d.log
-	if s := l.Cached(x); s.Has(x) && status.Word(l.Cell(s, x).Load()).Open() && !s.Reused() {
+	if s, c := d.Recent(x); c != nil && status.Word(c.Load()).Open() && !s.reused.Load() {
 		return false, nil // I21: no abort has its CSN yet, so no push is needed
 	}
+	return d.rolledBackSlow(x, csn)
+}
+
+// rolledBackSlow uses the current directory instead of d if d does not cover x yet (see core.Snapshot.WithOwner), or if
+// x's array was reused.
+func (d *Directory) rolledBackSlow(x core.Xid, csn uint64) (bool, error) {
+	l := d.log
 	for own := x < d.end() || d.gapAt(x) != nil; ; {
 		in := d
 		if !own {

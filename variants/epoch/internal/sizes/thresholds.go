@@ -6,6 +6,7 @@ type Thresholds struct {
 	SweepBudget int    // the same for its sweep
 	Rules       int    // with more rules, a deferred prune compacts the log, and a scan checks aborts one by one
 	Window      int    // a scan for aborts reads this many xids at a time; a power of two, at most 64
+	ShortScan   int    // a scan reads so many words in a short loop, before it sets up the general one
 	Gaps        uint64 // replay compacts the log after so many new gaps
 	Spares      int    // the most arrays that wait for reuse
 	ShrinkAfter int64  // slots that scans read before a mostly free guard table shrinks; a short lull does not suffice
@@ -23,8 +24,10 @@ const SmallSegment = 4
 // a scheduler time slice, or every thread that adds a segment would start the same work and be preempted in it.
 func For(segment int) Thresholds {
 	if segment <= SmallSegment {
-		return Thresholds{Budget: 2048, SweepBudget: 192, Rules: 2, Window: 4, Gaps: 2, Spares: 2, SharedBlocks: 1}
+		return Thresholds{Budget: 2048, SweepBudget: 192, Rules: 2, Window: 4, Gaps: 2, Spares: 2, SharedBlocks: 1,
+			ShortScan: 4}
 	}
 	budget := max(1<<17, 32*segment)
-	return Thresholds{Budget: budget, SweepBudget: budget, Rules: 16, Window: min(64, segment/2), Gaps: 16, Spares: 8, ShrinkAfter: ShrinkAfter, SharedBlocks: 16}
+	return Thresholds{Budget: budget, SweepBudget: budget, Rules: 16, Window: min(64, segment/2), Gaps: 16, Spares: 8, ShrinkAfter: ShrinkAfter, SharedBlocks: 16,
+		ShortScan: min(256, segment/2)}
 }

@@ -1617,6 +1617,7 @@ type session struct {
 	shared int
 	closed bool
 	ticks  bool
+	pushed bool
 	lease  guards.Lease
 	cursor allocator.Cursor
 	_      [120]byte
@@ -1690,27 +1691,35 @@ func (s *session) takeOwn(x core.Xid) bool {
 func (s *session) Commit() error {
 	m, x := s.m, s.xid
 	if seg := m.log.Cached(x); seg.Has(x) {
-		c, begun, ok := m.log.Cell(seg, x), seg.Initial().Begun(), false
-		if !s.ticks {
-			if fault.On == "epoch/session-commits-by-store" {
-				if ok = status.Word(c.Load()) == begun; ok {
-					c.Store(uint64(status.New(status.Committed, m.clock.Obtain())))
-				}
-			} else {
-				_, ok = status.Decide(c, begun, status.Committed, &m.clock)
+		c, w, ok := m.log.Cell(seg, x), seg.Initial().Begun(), false
+		if s.ticks || s.pushed {
+			if w = status.Word(c.Load()); fault.On == "epoch/guarded-commit-trusts-reused" && (w.State() != status.InProgress) ||
+				fault.On != "epoch/guarded-commit-trusts-reused" && (fault.On == "epoch/guarded-commit-unannounced" && (!w.Open() || seg.Reused()) ||
+					fault.On != "epoch/guarded-commit-unannounced" && (w.State() != status.InProgress || seg.Reused())) {
+				return s.finished(m.Commit(x))
 			}
-		} else if c.Load() == uint64(begun) {
+		}
+		if s.ticks {
 			if fault.On == "epoch/guarded-commit-by-store" {
 				c.Store(uint64(status.New(status.Committed, m.clock.Advance())))
 				ok = true
 			} else {
-				ok = c.CompareAndSwap(uint64(begun), uint64(status.New(status.Committed, m.clock.Advance())))
+				ok = c.CompareAndSwap(uint64(w), uint64(status.New(status.Committed, m.clock.Advance())))
+			}
+		} else {
+			if fault.On == "epoch/session-commits-by-store" {
+				if ok = status.Word(c.Load()) == w; ok {
+					c.Store(uint64(status.New(status.Committed, m.clock.Obtain())))
+				}
+			} else {
+				_, ok = status.Decide(c, w, status.Committed, &m.clock)
 			}
 		}
 		if ok {
 			s.xid, s.ticks = core.None, false
 			return nil
 		}
+		s.pushed = true
 	}
 	return s.finished(m.Commit(x))
 }
@@ -2089,4 +2098,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0xeb0ad54532c30d4a
+const Edits = 0xad441f6e64ee9846

@@ -194,7 +194,7 @@ func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pu
 }
 
 func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
-	for limit = min(limit, x+shortScan); x < limit; x++ {
+	for limit = min(limit, x+core.Xid(d.log.Thresholds.ShortScan)); x < limit; x++ {
 		if _, c := d.Recent(x); fault.On == "epoch/short-walk-passes-reserved" && (c == nil || status.Word(c.Load()).Unfinished() && !d.log.unused(x, status.Word(c.Load()))) ||
 			fault.On != "epoch/short-walk-passes-reserved" && (c == nil || status.Word(c.Load()).Unfinished()) {
 			break
@@ -1454,8 +1454,6 @@ type Horizon struct {
 	CSN uint64
 }
 
-const shortScan = 4
-
 func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 	if h.Xid >= limit {
 		return h
@@ -1479,7 +1477,7 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 			}
 		}
 	} else {
-		for range shortScan {
+		for range l.Thresholds.ShortScan {
 			_, c := d.Recent(h.Xid)
 			if c == nil {
 				break
@@ -2253,11 +2251,20 @@ func (l *Log) tooOld() error {
 }
 
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
-	l := d.log
-	if s := l.Cached(x); fault.On == "epoch/fast-owner-trusts-reused" && (s.Has(x) && status.Word(l.Cell(s, x).Load()).Open()) ||
-		fault.On != "epoch/fast-owner-trusts-reused" && (s.Has(x) && status.Word(l.Cell(s, x).Load()).Open() && !s.Reused()) {
-		return false, nil
+	if fault.On == "epoch/fast-owner-trusts-reused" {
+		if _, c := d.Recent(x); c != nil && status.Word(c.Load()).Open() {
+			return false, nil
+		}
+	} else {
+		if s, c := d.Recent(x); c != nil && status.Word(c.Load()).Open() && !s.reused.Load() {
+			return false, nil
+		}
 	}
+	return d.rolledBackSlow(x, csn)
+}
+
+func (d *Directory) rolledBackSlow(x core.Xid, csn uint64) (bool, error) {
+	l := d.log
 	for own := x < d.end() || d.gapAt(x) != nil; ; {
 		in := d
 		if !own {

@@ -15,6 +15,7 @@ type Thresholds struct {
 	SweepBudget  int
 	Rules        int
 	Window       int
+	ShortScan    int
 	Gaps         uint64
 	Spares       int
 	ShrinkAfter  int64
@@ -25,8 +26,10 @@ const SmallSegment = 4
 
 func For(segment int) Thresholds {
 	if segment <= SmallSegment {
-		return Thresholds{Budget: 2048, SweepBudget: 192, Rules: 2, Window: 4, Gaps: 2, Spares: 2, SharedBlocks: 1}
+		return Thresholds{Budget: 2048, SweepBudget: 192, Rules: 2, Window: 4, Gaps: 2, Spares: 2, SharedBlocks: 1,
+			ShortScan: 4}
 	}
 	budget := max(1<<17, 32*segment)
-	return Thresholds{Budget: budget, SweepBudget: budget, Rules: 16, Window: min(64, segment/2), Gaps: 16, Spares: 8, ShrinkAfter: ShrinkAfter, SharedBlocks: 16}
+	return Thresholds{Budget: budget, SweepBudget: budget, Rules: 16, Window: min(64, segment/2), Gaps: 16, Spares: 8, ShrinkAfter: ShrinkAfter, SharedBlocks: 16,
+		ShortScan: min(256, segment/2)}
 }
