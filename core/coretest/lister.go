@@ -130,7 +130,8 @@ func (l *listTrial) check(live ...snap) {
 	}
 	for _, csn := range l.csns {
 		if !needed[l.includedAt(csn)] {
-			l.fail("the list has %d, but no live guard includes the same commits; the store would keep their versions", csn)
+			l.fail("the list has %d, but no live guard includes the same commits; "+
+				"the store would keep versions for it", csn)
 		}
 	}
 }

@@ -27,7 +27,8 @@ func askStaleMarks(t *trial) {
 		}
 		for _, x := range lost {
 			if _, err := s.Lookup(x); err != nil {
-				t.fail("%s.Lookup(%s) returned the error %v, although the session tolerates stale marks", s.name, name(x), err)
+				t.fail("%s.Lookup(%s) returned the error %v, although the session tolerates stale marks",
+					s.name, name(x), err)
 			}
 		}
 		for _, older := range committed {

@@ -13,8 +13,10 @@ import (
 )
 
 func TestConformance(t *testing.T) {
-	for name, o := range map[string]enginetest.Options{"exact": {}, "lagging": {Lags: true}, "one writer": {OneWriter: true},
-		"listing": {Lists: true, Offset: 1 << 58}} {
+	for name, o := range map[string]enginetest.Options{
+		"exact": {}, "lagging": {Lags: true}, "one writer": {OneWriter: true},
+		"listing": {Lists: true, Offset: 1 << 58},
+	} {
 		t.Run(name, func(t *testing.T) { coretest.TestManager(t, o.New) })
 	}
 }
