@@ -43,8 +43,8 @@ type listTrial struct {
 	stamp     core.Xid // of the running commit
 	commits   []uint64 // the CSNs that the manager has told
 
-	csns []uint64 // the latest list
-	from uint64
+	csns, returned []uint64 // a copy of the latest list, and the manager's slice
+	from           uint64
 }
 
 func newListTrial(t *trial) *listTrial {
@@ -108,7 +108,12 @@ func csnOf(s snap) uint64 {
 // check takes all live guards. They must be in the previous list too, or be later than it.
 func (l *listTrial) check(live ...snap) {
 	l.covers(live)
-	l.csns, l.from = l.lister.GuardCSNs()
+	csns, from := l.lister.GuardCSNs()
+	if !slices.Equal(l.returned, l.csns) {
+		l.fail("the previous list has changed to %v; return a new slice, because the vacuum reads it without a lock",
+			l.returned)
+	}
+	l.csns, l.returned, l.from = slices.Clone(csns), csns, from
 	l.say("GuardCSNs() = %v, %d", l.csns, l.from)
 	l.covers(live)
 	if len(l.commits) == 0 {

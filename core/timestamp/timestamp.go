@@ -17,7 +17,8 @@ import (
 //
 //	ListReaders() (timestamps []uint64, from uint64)
 //
-// Every current or future reader must have a timestamp that is in the new slice, or is at least from.
+// Every current or future reader must have a timestamp that is in the new slice, or is at least from. Unless the
+// horizon may lag, the slice has no reader that has ended, and from reaches the latest commit once that has returned.
 type Engine interface {
 	// StartRead registers a reader, which sees exactly the commits with a timestamp of at most ts. These must
 	// include every Commit that has returned, and each of them must have finished its apply.

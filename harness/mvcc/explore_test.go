@@ -464,7 +464,7 @@ func TestExploreFaults(t *testing.T) {
 
 // TestModelFaults: the model-based test and a few fixed cases find the mutants that need no concurrency.
 func TestModelFaults(t *testing.T) {
-	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused|Intervals.*|Unlatched.*)$"
+	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused)$"
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
 		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
@@ -473,12 +473,17 @@ func TestModelFaults(t *testing.T) {
 		"store/csn-of-any-successor", "store/stale-statement-csn", "store/hint-high-bits", "store/passed-falls",
 		"store/rollback-unguarded", "store/rollback-keeps-guard", "store/refused-rollback-keeps-marks",
 		"store/refused-begin-keeps-guard", "store/settled-hints-forgotten", "store/watches-finished-parent",
-		"store/trim-miscounts", "store/aborts-a-later-deleter", "store/thins-at-the-point", "store/thins-above-from",
-		"store/points-return", "store/lost-guard-unnoticed", "store/replaces-a-deletion", "store/thins-beside-a-pin",
-		"store/copy-ignores-deletion", "store/copy-misses-write", "store/copy-keeps-old-versions",
-		"store/rewritten-row-stays-parked"} {
+		"store/trim-miscounts", "store/aborts-a-later-deleter", "store/copy-ignores-deletion",
+		"store/copy-keeps-old-versions"} {
 		if out := tests.Run(t, name, sequential); (out == "") != (name == "") {
 			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)
+		}
+	}
+	for _, name := range []string{"", "store/thins-at-the-point", "store/thins-above-from", "store/points-return",
+		"store/lost-guard-unnoticed", "store/replaces-a-deletion", "store/thins-beside-a-pin", "store/from-falls",
+		"store/copy-misses-write", "store/rewritten-row-stays-parked", "store/wake-forgets-others"} {
+		if out := tests.Run(t, name, "^Test(Intervals|Unlatched|ReadPoints)"); (out == "") != (name == "") {
+			t.Errorf("the fixed cases must fail exactly with a mutant; with %q they print %q", name, out)
 		}
 	}
 }

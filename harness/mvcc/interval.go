@@ -25,10 +25,10 @@ func (r *readPoints) next(csn uint64) uint64 {
 
 func (r *readPoints) has(csn uint64) bool { return r.next(csn) == csn }
 
-// intersect returns the points of r that are also in csns or at least from. It takes over csns.
+// intersect returns the points of r that are also in csns or at least from.
 func (r *readPoints) intersect(csns []uint64, from uint64) readPoints {
 	above, _ := slices.BinarySearch(r.listed, from)
-	csns, from = append(csns, r.listed[above:]...), max(from, r.from)
+	csns, from = slices.Concat(csns, r.listed[above:]), max(from, r.from)
 	csns = slices.DeleteFunc(csns, func(csn uint64) bool { return csn >= from || !r.has(csn) })
 	slices.Sort(csns)
 	return readPoints{slices.Compact(csns), from}

@@ -104,6 +104,66 @@ func TestIntervalsKeepOneVersionForEachReader(t *testing.T) {
 	}
 }
 
+// Readers end in any order, above rows that were last written at different times. After each change, the store must
+// keep exactly the versions that some reader sees.
+//
+//ci:skip sim,race -- It runs one goroutine.
+func TestIntervalsAreExact(t *testing.T) {
+	type reader struct {
+		*txn
+		rows [4]int
+	}
+	for name, open := range listers(t) {
+		l := newTimeline(t, open(), mvcc.Options{Stripes: 1, Hints: true, Intervals: true})
+		rng := rand.New(rand.NewPCG(1, 0))
+		var now reader
+		var readers []reader
+		for step := 1; step <= 400 && !t.Failed(); step++ {
+			switch n := rng.IntN(12); {
+			case n < 3:
+				readers = append(readers, reader{l.reader(), now.rows})
+			case n < 3+len(readers):
+				commit(t, readers[n-3].txn)
+				readers = slices.Delete(readers, n-3, n-2)
+			default:
+				id := rng.IntN(len(now.rows))
+				now.rows[id] = step
+				l.set(uint64(id), step)
+			}
+			seen := map[int]bool{0: true} // a value is written once, and 0 is no version
+			for _, r := range append(readers[:len(readers):len(readers)], now) {
+				for id, value := range r.rows {
+					if seen[value] = true; r.txn != nil {
+						l.sees(r.txn, uint64(id), value)
+					}
+				}
+			}
+			if l.keeps(3, len(seen)-1); t.Failed() {
+				t.Errorf("%s fails at step %d", name, step)
+			}
+		}
+	}
+}
+
+// The end of the youngest reader wakes only row 2. That of the next one must still wake row 1.
+func TestIntervalsWakeRowsInTurn(t *testing.T) {
+	l := newTimeline(t, epoch.New(), mvcc.Options{Stripes: 1, Hints: true, Intervals: true})
+	l.set(1, 1)
+	l.set(2, 1)
+	oldest := l.reader()
+	l.set(1, 2)
+	middle := l.reader()
+	l.set(1, 3)
+	l.set(2, 2)
+	youngest := l.reader()
+	l.set(2, 3)
+	l.keeps(3, 6)
+	for i, x := range []*txn{youngest, middle, oldest} {
+		commit(t, x)
+		l.keeps(3, []int{5, 4, 2}[i])
+	}
+}
+
 func TestIntervalsAmongManyReaders(t *testing.T) {
 	const readers = 40
 	for name, open := range listers(t) {

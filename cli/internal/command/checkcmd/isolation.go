@@ -135,7 +135,8 @@ func blind(reports []*survey.Report) error {
 func writeSurveyed(inv *base.Invocation, f *checkFlags, v *survey.Violation) error {
 	fmt.Fprintf(inv.Out, "%s at %v, workload %s, seed %d:\n", v.Name, survey.Judged(v.Level), v.Workload, v.Seed)
 	if v.Hints {
-		fmt.Fprintln(inv.Out, "  the store used CSN hints in this run, so look at CommitCSN, OldestCSN and GuardCSNs too")
+		fmt.Fprintln(inv.Out, "  the store used CSN hints in this run, so look at CommitCSN, OldestCSN and "+
+			"GuardCSNs too")
 	}
 	which := "-variant " + v.Name + f.with.Suffix()
 	if f.mutant != "" {
