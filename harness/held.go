@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"fmt"
+	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
@@ -51,11 +52,15 @@ func (c *heapCap) caveat(variant string, began int64) string {
 		format.Line(variant), cause, remedy)
 }
 
-// markedHeap returns the live bytes that the latest cycle of the Go GC has found.
-func markedHeap() int64 {
-	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(sample)
-	return int64(sample[0].Value.Uint64())
+// live returns the live bytes that the latest cycle of the Go GC has found. It first forces a cycle if the heap has
+// grown by the whole cap since then, as it can with a small cap or with the Go GC off.
+func (c *heapCap) live() int64 {
+	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}}
+	if metrics.Read(heap); int64(heap[1].Value.Uint64())-int64(heap[0].Value.Uint64()) > c.growth {
+		runtime.GC()
+		metrics.Read(heap)
+	}
+	return int64(heap[0].Value.Uint64())
 }
 
 // watchHeap stops the workers if the heap reaches the cap of r. Its result ends the watch, and reports whether it did.
@@ -67,7 +72,7 @@ func (r *sliceRun) watchHeap(began int64) (end func() (capped bool)) {
 	go func() {
 		ticker := time.NewTicker(heapPeriod)
 		defer ticker.Stop()
-		for !r.heapCap.reached(began, markedHeap()) {
+		for !r.heapCap.reached(began, r.heapCap.live()) {
 			select {
 			case <-quit:
 				capped <- false

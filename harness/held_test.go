@@ -11,7 +11,7 @@ import (
 	"xidlab/harness/workload"
 )
 
-// A holding load asks for long samples. Its first step allocates so many bytes, and keeps them.
+// A holding load asks for long samples. Its first step allocates so many bytes, and keeps them. The Go GC is off.
 type holding struct {
 	hold  time.Duration
 	bytes int
@@ -31,7 +31,6 @@ func (*holding) Finish() ([]workload.Metric, error) { return nil, nil }
 func (h *holding) Step(*workload.Sampler) int {
 	if h.kept == nil {
 		h.kept = make([]byte, h.bytes)
-		runtime.GC()
 	}
 	runtime.Gosched()
 	return 1

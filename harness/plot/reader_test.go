@@ -19,6 +19,9 @@ func readerRun(t *testing.T) *result.Run {
 			r.Rows[i].Metrics = []result.Metric{{Name: oltp.RetainedVersions, Value: 1000 * float64(i)}}
 		}
 	}
+	other := r.Rows[3] // in a mode that has fewer workloads
+	other.GC, other.Metrics = "100", []result.Metric{{Name: oltp.RetainedVersions, Value: 1e6}}
+	r.Rows = append(r.Rows, other)
 	return r
 }
 
@@ -29,6 +32,9 @@ func TestReaderPlots(t *testing.T) {
 		"[[no reader 4000 3000] [idle for 3s 2000 1000] [scanning for 3s 1000 500]]",
 		"[[idle for 3s 3 4] [scanning for 3s 5 6]]",
 	} {
+		if n := len(pointsOf(charts[i].panels...)); n != 6-2*i {
+			t.Errorf("%s has %d points", charts[i].Name, n)
+		}
 		if _, rows := charts[i].Table(); fmt.Sprint(rows) != want || strings.Contains(charts[i].caption[0], "cap") {
 			t.Errorf("%s: %v, %s; want %s", charts[i].Name, rows, charts[i].caption, want)
 		}

@@ -31,8 +31,8 @@ func (r *run) startHeldReader() (err error) {
 	return err
 }
 
-// scanAgain starts a scan on its own goroutine, unless one is running. The workers call it whenever a vacuum is due,
-// so the scans follow each other closely, and end with the workers.
+// scanAgain starts a scan on its own goroutine, unless one is running. The workers call it whenever they count their
+// steps, so the scans follow each other closely, and end with the workers.
 func (r *run) scanAgain() {
 	h := r.held
 	if !h.scanning.TryLock() {

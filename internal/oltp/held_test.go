@@ -93,25 +93,34 @@ func TestHeldReaderFailures(t *testing.T) {
 }
 
 // The workers count their steps in batches. A vacuum must still be due once in each period.
-func TestOneScanInEachPeriod(t *testing.T) {
+func TestOneVacuumInEachPeriod(t *testing.T) {
 	const periods = 12
 	for _, name := range []string{"ycsb-a", "ycsb-a/ops=10", "ycsb-a/ops=300"} {
-		started, err := small(t, name+"/reads=100/hold=1s/scan=true").Start(epoch.New(), 1, 1)
+		m := &hinting{Manager: epoch.New()}
+		started, err := small(t, name+"/reads=100").Start(m, 1, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := started.(*run)
+		r, setup := started.(*run), m.asked
 		for r.steps.Load() < periods*r.period {
 			r.workers[0].Step(nil)
-			r.held.scanning.Lock()
-			scans := int64(r.held.scans)
-			if r.held.scanning.Unlock(); scans != r.steps.Load()/r.period {
-				t.Fatalf("%s: %d scans after %d steps, with a period of %d", name, scans, r.steps.Load(), r.period)
+			r.vacuuming.Lock()
+			vacuums := int64(m.asked - setup)
+			if r.vacuuming.Unlock(); vacuums != r.steps.Load()/r.period {
+				t.Fatalf("%s: %d vacuums after %d steps, with a period of %d", name, vacuums, r.steps.Load(), r.period)
 			}
 		}
 		if _, err := r.Finish(); err != nil || r.workers[0].attempts != r.steps.Load()*stepTransactions {
 			t.Errorf("%s: %d steps for %d transactions, %v", name, r.steps.Load(), r.workers[0].attempts, err)
 		}
+	}
+}
+
+// With a flush, a vacuum is due only after seconds.
+func TestScansDoNotWaitForAVacuum(t *testing.T) {
+	r, _ := attempt(t, "tpc-b/flush=1us/hold=1s/scan=true", countedSteps)
+	if metrics, err := r.Finish(); err != nil || metric(metrics, "scan-ms") < 0 {
+		t.Errorf("no scan has run: %v, %v", metrics, err)
 	}
 }
 

@@ -151,6 +151,10 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		plan.caveats, notes = slices.Insert(plan.caveats, 0, mixed), append(notes, mixed)
 	}
 	for _, v := range chosen {
+		if slices.ContainsFunc(cfg.Loads, holdsReader) && !base.BuiltIn(v) && !listsGuards(v) {
+			notes = append(notes, format.Line(v.Name)+" does not list its guards, so a long reader keeps every "+
+				"version: see go doc xidlab/core.GuardLister, or ListReaders in xidlab/core/timestamp.Engine")
+		}
 		if !base.BuiltIn(v) && base.OneWriter(v) {
 			plan.caveats = append(plan.caveats, v.Name+" allows one writer, so its writers queue at a mutex.")
 		}
@@ -247,7 +251,8 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, m m
 		return nil, fmt.Errorf("%s offers only sessions, but every chosen workload makes plain calls: choose session-guarded or ycsb-a with -workload", chosen[0].Name)
 	case p.endurance.Length == 0 && (flagset.IsSet(f.set, "goroutines") ||
 		flagset.IsSet(f.set, "memory-cap") && !slices.ContainsFunc(cfg.Loads, holdsReader)):
-		return nil, errors.New("-goroutines and -memory-cap apply to the endurance run, which this run skips: give -endure 5s")
+		return nil, errors.New("-goroutines and -memory-cap apply to the endurance run, which this run skips: " +
+			"give -endure 5s; -memory-cap also applies to a workload with hold")
 	case !store && flagset.IsSet(f.set, "rows"):
 		return nil, errors.New("-rows applies to the store stage, which this run skips: give -store, or a workload such as tpc-b/rows=5000")
 	}

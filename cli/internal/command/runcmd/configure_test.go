@@ -24,6 +24,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/workload"
+	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
 	"xidlab/variants/epoch"
 	"xidlab/variants/rwmutex"
@@ -384,5 +385,27 @@ func TestMemoryCapReachesTheSamples(t *testing.T) {
 	}
 	if d := plan.expected(new(result.Run)); d < 2*time.Minute {
 		t.Errorf("six samples of 10 s at two thread counts are announced as %v", d)
+	}
+}
+
+func TestHoldNamesADesignWithoutAList(t *testing.T) {
+	for _, c := range []struct {
+		workload     string
+		lists, named bool
+	}{{"ycsb-a/hold=1s", false, true}, {"ycsb-a/hold=1s", true, false}, {"ycsb-a", false, false}} {
+		inv := commandtest.Invocation(io.Discard, io.Discard)
+		inv.Variants = []variants.Variant{variants.All[0], {Name: "engine", New: enginetest.Options{Lists: c.lists}.New}}
+		f, fs := newRunFlags(io.Discard)
+		if err := fs.Parse([]string{"-workload", c.workload}); err != nil {
+			t.Fatal(err)
+		}
+		plan, err := configure(inv, f, machineOf(2, 1), new(result.Run))
+		if err != nil {
+			t.Fatal(err)
+		}
+		notes := strings.Join(plan.notes, " ")
+		if strings.Contains(notes, "engine does not list") != c.named || strings.Contains(notes, "rwmutex does not") {
+			t.Errorf("%+v: %s", c, notes)
+		}
 	}
 }

@@ -57,6 +57,10 @@ func withholdsCSNs(m core.Manager) bool {
 	return has && core.SequencerOf(m) == nil
 }
 
+func listsGuards(v variants.Variant) bool {
+	return lifecycle.Ask(v.New, func(m core.Manager) bool { return core.GuardListerOf(m) != nil })
+}
+
 func clientsConfig(cfg harness.Config, rates []float64, budget time.Duration) *harness.Config {
 	cfg.Loads, cfg.Threads = []workload.Load{cfg.Loads[0].(*oltp.Load).OneByOne()}, []int{clients}
 	cfg.Untimed, cfg.Slices, cfg.Weight, cfg.Budget = false, 1, nil, max(budget, 1)
