@@ -10,6 +10,7 @@ import (
 	"xidlab/harness/workload"
 	"xidlab/variants"
 	"xidlab/variants/epoch"
+	"xidlab/variants/hekaton"
 )
 
 func metric(metrics []workload.Metric, name string) float64 {
@@ -43,11 +44,10 @@ func TestHeldReaderRetains(t *testing.T) {
 	}
 }
 
-// forgetsGuards lists none.
-type forgetsGuards struct{ *epoch.Manager }
+// forgetsGuards lists none. It has only sessions, so the store's own invariants do not notice that first.
+type forgetsGuards struct{ *hekaton.Manager }
 
-func (m forgetsGuards) Sequences(outer core.Sequencer) bool { return outer == m }
-func (m forgetsGuards) Lists(outer core.GuardLister) bool   { return outer == m }
+func (m forgetsGuards) Lists(outer core.GuardLister) bool { return outer == m }
 
 func (m forgetsGuards) GuardCSNs() ([]uint64, uint64) {
 	_, from := m.Manager.GuardCSNs()
@@ -72,7 +72,8 @@ func TestHeldReaderFailures(t *testing.T) {
 		t.Errorf("after a failed scan: %v", err)
 	}
 
-	if started, err = small(t, "tpc-b/hold=1s").Start(forgetsGuards{epoch.New()}, 1, 1); err != nil {
+	forgetful := core.SessionsOnly{Design: forgetsGuards{hekaton.New()}}
+	if started, err = small(t, "tpc-b/hold=1s").Start(forgetful, 1, 1); err != nil {
 		t.Fatal(err)
 	}
 	for range 4 { // too few for a vacuum beside the worker
