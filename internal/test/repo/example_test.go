@@ -107,7 +107,7 @@ func TestExample(t *testing.T) {
 	const sessionsOnly = "package only\nimport \"xidlab/variants/hekaton\"\nfunc New() *hekaton.Manager { return hekaton.New() }\n"
 	testfile.Write(t, filepath.Join(s.dir, "only", "only.go"), sessionsOnly)
 	// A design may have the name of a sessions-only model.
-	s.expect("go tool xbench check -with hekaton=./only -variant osic,hekaton -duration 400ms", 0, `hekaton: conformance suite: 5 passed`, `PASS.* of 2 variants`)
+	s.expect("go tool xbench check -with hekaton=./only -variant osic,hekaton -duration 400ms", 0, `hekaton: conformance suite: 7 passed`, `PASS.* of 2 variants`)
 
 	s.manager("outside", `"sync"`, `"sync"; "os"`, "m.csn++", "m.csn++; os.Getpid()")
 	s.expect("go tool xbench explore -with ./outside", 2, `^xbench explore: outside/mine\.go:\d+.*\n$`)
