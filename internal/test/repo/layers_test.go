@@ -106,10 +106,11 @@ harness/mvcc               : core internal/sync internal/sync/atomic internal/in
 harness/evidence           : core harness/* internal/format internal/machine internal/textfile
 harness/record             : core core/spec harness harness/* internal/tsc
 harness/gate/internal/checkout : harness/gate/internal/host internal/gotool
-harness/gate/internal/build    : harness/gate/internal/benchsource harness/gate/internal/checkout harness/gate/internal/host internal/gotool
+harness/gate/internal/build    : harness/gate/internal/benchsource harness/gate/internal/checkout harness/gate/internal/host harness/gate/internal/reach internal/gotool
 harness/gate/internal/profdiff : harness/gate/internal/benchsource
 harness/gate/internal/repotest : harness/gate/internal/host internal/test/testfile
 harness/gate/internal/*        :
+harness/gate/workloads     : core harness/* internal/oltp
 harness/gate               : harness/* internal/format
 harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
@@ -189,7 +190,7 @@ func TestLayers(t *testing.T) {
 // TestGateBuildsInOldCommits follows the imports of the benchmarks that the gate builds in its base commit.
 func TestGateBuildsInOldCommits(t *testing.T) {
 	atRoot(t)
-	same := regexp.MustCompile(`var gateSame = .*`).FindString(testfile.Read(t, "cli/internal/command/gatecmd/gate.go"))
+	same := regexp.MustCompile(`var gateSame = [^}]*`).FindString(testfile.Read(t, "cli/internal/command/gatecmd/gate.go"))
 	// Every release has these. The base uses its own copies, and they import what the base has.
 	released := []string{"core", "core/spec", "core/ssi", "variants", "variants/rwmutex", "internal/sync", "internal/sync/atomic", "internal/invariants"}
 	reached := []string{"harness/gate/workloads"}
