@@ -35,16 +35,21 @@ func (p Package) builds() bool { return p.Path != "" && p.Broken == nil }
 type listedPackage struct {
 	ImportPath, Dir, Name string
 	Standard              bool
-	Module                struct{ Dir string }
+	Module                struct{ Dir, GoVersion string }
 	Match, Deps           []string
 	Error                 *loadError
 	DepsErrors            []*loadError
 
 	GoFiles, CgoFiles, TestGoFiles, XTestGoFiles, InvalidGoFiles         []string
 	CFiles, CXXFiles, HFiles, SFiles, SysoFiles, SwigFiles, SwigCXXFiles []string
+
+	EmbedFiles     []string
+	DefaultGODEBUG string
+
+	facts sourceFacts // inspectSources sets them
 }
 
-const listedFields = "ImportPath,Dir,Name,Standard,Module,Match,Deps,Error,DepsErrors," +
+const listedFields = "ImportPath,Dir,Name,Standard,Module,Match,Deps,Error,DepsErrors,EmbedFiles,DefaultGODEBUG," +
 	"GoFiles,CgoFiles,TestGoFiles,XTestGoFiles,InvalidGoFiles,CFiles,CXXFiles,HFiles,SFiles,SysoFiles,SwigFiles,SwigCXXFiles"
 
 type loadError struct{ Pos, Err string }

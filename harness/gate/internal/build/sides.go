@@ -72,7 +72,7 @@ func Prepare(ctx context.Context, cfg Config) (*Sides, error) {
 		}
 		if len(cfg.Copied) > 0 {
 			base.Name += fmt.Sprintf(" (with %s of the working tree)", strings.Join(cfg.Copied, ", "))
-			base.Hint = "; -pkg PATTERN -bench REGEXP compares each side's own benchmarks"
+			base.Hint = ownBenchmarks
 		}
 		s.Trees[Base], work.top = base, host.Resolved(c.Work)
 	}
@@ -130,8 +130,34 @@ func (s *Sides) findPackages(ctx context.Context) error {
 	if len(s.Pairs) == 0 {
 		return fmt.Errorf("no package of %s has test files, so %w", strings.Join(patterns, " "), ErrNoTests)
 	}
-	return s.inspectSources(ctx)
+	if err := s.inspectSources(ctx); err != nil {
+		return err
+	}
+	s.noteCopiedChanges()
+	return nil
 }
+
+// noteCopiedChanges names the linked packages whose changes are hidden by Config.Copied.
+func (s *Sides) noteCopiedChanges() {
+	if s.Checkout == nil {
+		return
+	}
+	var hidden []string
+	for _, file := range s.Checkout.Changed {
+		dir := path.Dir(file)
+		if path.Ext(file) == ".go" && !isTestFile(file) && !slices.Contains(hidden, dir) &&
+			slices.ContainsFunc(s.Copied, func(top string) bool { return strings.HasPrefix(file, top+"/") }) &&
+			slices.ContainsFunc(s.Pairs, func(p Pair) bool { return p.Linked[dir] }) {
+			hidden = append(hidden, dir)
+		}
+	}
+	if len(hidden) > 0 {
+		s.Note("both sides use the working tree's " + strings.Join(hidden, ", ") +
+			", so the changes there are not measured" + ownBenchmarks)
+	}
+}
+
+const ownBenchmarks = "; -pkg PATTERN -bench REGEXP compares each side's own benchmarks"
 
 // basePackages sets the base up and lists its packages. A base without a module has none.
 func (s *Sides) basePackages(ctx context.Context, patterns []string, work selection) (selection, error) {

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"go/scanner"
 	"go/token"
+	"maps"
 	"os"
 	"slices"
-	"strings"
 
 	"xidlab/harness/gate/internal/host"
 
@@ -19,6 +19,7 @@ import (
 // sourceFacts describes the sources of a package that is linked into a test binary.
 type sourceFacts struct {
 	readsPaths bool   // it asks the runtime for source paths
+	linkname   bool   // it has a go:linkname directive
 	leak       string // a file that the base takes from the working tree
 	shared     string // a module or file that the base takes from outside the repository
 	checksum   uint64 // of its Go files
@@ -43,13 +44,12 @@ func (s *Sides) inspectSources(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		deps, facts := map[string][]string{}, map[string]sourceFacts{}
-		t.folders = map[string]string{}
+		t.folders, t.listed = map[string]string{}, map[string]*listedPackage{}
 		for _, p := range listed {
-			if name, _, _ := strings.Cut(p.ImportPath, " "); !p.Standard {
-				t.folders[name] = p.Dir
+			if !p.Standard {
+				t.folders[plain(p.ImportPath)] = p.Dir
 			}
-			deps[p.ImportPath], facts[p.ImportPath] = p.Deps, t.sourceFacts(p)
+			t.listed[p.ImportPath], p.facts = p, t.sourceFacts(p)
 		}
 		if err := t.trackIncludes(listed); err != nil {
 			return err
@@ -58,10 +58,12 @@ func (s *Sides) inspectSources(ctx context.Context) error {
 			if p.Linked == nil {
 				p.Linked = map[string]bool{}
 			}
-			for _, dep := range deps[p.Sides[side].Path+".test"] {
-				s.applyFacts(p, facts[dep])
-				p.sources[side] += facts[dep].checksum
-				p.Linked[t.InRepository(facts[dep].dir)] = true
+			linked := t.linkedInto(p.Sides[side].Path)
+			for _, path := range slices.Sorted(maps.Keys(linked)) {
+				facts := linked[path].facts
+				s.applyFacts(p, facts)
+				p.sources[side] += facts.checksum
+				p.Linked[t.InRepository(facts.dir)] = true
 			}
 		}
 	}
@@ -92,6 +94,7 @@ func (t *Tree) sourceFacts(p *listedPackage) (f sourceFacts) {
 	for _, name := range goFiles {
 		source, _ := os.ReadFile(t.source(p.Dir, name)) // the build reports an unreadable file
 		f.readsPaths, f.checksum = f.readsPaths || readsSourcePaths(source), f.checksum+xxhash.Sum64(source)
+		f.linkname = f.linkname || bytes.Contains(source, []byte("//go:linkname"))
 	}
 	if _, cached := host.Below(t.goEnv.GOMODCACHE, p.Dir); cached || t.checkout == nil {
 		return f

@@ -40,6 +40,8 @@ type Tree struct {
 	fixedLayout  bool              // the linker has no -randlayout
 	aligned      bool              // the linker has -funcalign
 	folders      map[string]string // of the linked packages outside the standard library, by import path
+
+	listed map[string]*listedPackage // the test binaries and all that they link, by import path
 }
 
 // goEnv holds settings from go env, so it includes those of go env -w.
@@ -117,13 +119,18 @@ func toolchain(version string) string {
 	return version
 }
 
-// goTool runs the go tool in the tree and returns what it says.
-func (t *Tree) goTool(ctx context.Context, args ...string) (string, error) {
+func (t *Tree) goCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Env = t.dir, t.buildEnviron(t.usersEnviron())
+	host.Detach(cmd)
+	return cmd
+}
+
+// goTool runs the go tool in the tree and returns what it says.
+func (t *Tree) goTool(ctx context.Context, args ...string) (string, error) {
+	cmd := t.goCommand(ctx, args...)
 	var out, log bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &log
-	host.Detach(cmd)
 	if err := cmd.Run(); err != nil {
 		if ctx.Err() != nil {
 			return "", ctx.Err()

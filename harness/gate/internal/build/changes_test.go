@@ -1,0 +1,201 @@
+package build
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/gate/internal/checkout"
+	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/test/testsize"
+)
+
+// subject has many ways to change the cost of BenchmarkWork. PKG stands for its import path.
+var subject = repotest.Files{
+	"p.go": `package p
+import ("runtime/debug"; "sync/atomic"; _ "embed"; "PKG/middle"; "dep")
+const batch = 8
+var first, second = []int{1, 2}, []int{3, 4}
+var rounds, table = 3, build()
+//go:embed e.md
+var text []byte
+type shard struct { n atomic.Int64; _ [56]byte }
+var shards [4]shard
+type codec interface{ encode(int) int }
+type fast struct{}
+func (fast) encode(x int) int { return x + 1 }
+type named struct{}
+func (named) String() string { return "short" }
+var boxed interface{}
+var registry = map[string]codec{}
+var calls, level, spare int
+var hook = func() int { return 11 }
+func build() []int { return make([]int, 10) }
+func init() { registry["a"] = fast{}; debug.SetGCPercent(400) }
+func compact() { for i := range 100 { level += i } }
+func Tune() { rounds = 4 }
+func Other(x int) int { return x * 7 }
+func asm()
+func fromAsm() { level += 21 }
+func Work(x int) int {
+	for range batch * rounds * len(table) * len(text) { x = registry["a"].encode(x) }
+	asm()
+	shards[x&3].n.Add(1)
+	if calls++; calls%100000 == 0 { compact() }
+	boxed = named{}
+	return x + first[0] - second[0] + hook() + middle.F(x) + dep.F()
+}`,
+	"e.md": strings.Repeat("long", 1000) + "ab", // the listing has no bytes of a large file
+	"a.s":  "TEXT ·asm(SB),4,$0\n\tJMP ·fromAsm(SB)\n",
+	"p_test.go": `package p
+import "testing"
+var sink int
+func size() int { return 1 }
+func TestMain(m *testing.M) { spare = 31; m.Run() }
+func BenchmarkWork(b *testing.B) { for b.Loop() { for range size() { sink = Work(1) } } }`,
+	"x_test.go": `package p_test
+import ("testing"; "PKG")
+var sink int
+func BenchmarkOther(b *testing.B) { p.Tune(); for b.Loop() { sink = p.Other(sink) } }`,
+	"middle/m.go": "package middle\nimport \"PKG/leaf\"\n//go:noinline\nfunc F(x int) int { return leaf.G(x) + leaf.C }",
+	"leaf/l.go":   "package leaf\nconst C = 41\n//go:noinline\nfunc G[T ~int](x T) T { return x * 51 }",
+	"testdata/x":  "61",
+}
+
+// compared commits the files, applies the edits, and returns what each package's benchmarks reach.
+func compared(t *testing.T, files, edits repotest.Files) (reached map[string]string, notes string) {
+	t.Helper()
+	root, dir := files.Committed(t)
+	edits.Write(t, root)
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	repo, err := checkout.Find(t.Context(), dir)
+	must(err)
+	base, err := repo.CheckOut(t.Context(), dir, repotest.Git(t, dir, "rev-parse", "HEAD"), nil)
+	must(err)
+	defer func() { must(base.Remove()) }()
+	s, err := Prepare(t.Context(), Config{Dir: dir, Checkout: base, Scratch: base.Scratch, Patterns: []string{"./..."},
+		Note: func(text string) { notes += text + "\n" }})
+	must(err)
+	reached = map[string]string{}
+	for _, p := range s.Pairs {
+		reached[p.Path] = "unknown"
+	}
+	changes, err := s.Changes(t.Context(), slices.Sorted(maps.Keys(reached)))
+	must(err)
+	for pkg, change := range changes {
+		reached[pkg] = ""
+		for _, name := range s.Pair(pkg).Sides[Work].Benchmarks {
+			if itself, initialization := change.Reaches(name, nil); initialization {
+				reached[pkg] = "init"
+			} else if itself {
+				reached[pkg] += strings.TrimPrefix(name, "Benchmark")
+			}
+		}
+	}
+	return reached, notes
+}
+
+func TestChangesReachTheirBenchmarks(t *testing.T) {
+	testsize.Compiles(t)
+	cases := []struct{ name, file, old, new, want string }{
+		{"other.function", "p.go", "x * 7", "x * 9", "Other"},
+		{"renumbered", "p.go", "const batch", "\n\nvar a, f = []int{9}, func() {}\nconst batch", ""},
+		{"constant", "p.go", "batch = 8", "batch = 80", "Work"},
+		{"variable", "p.go", "= 3,", "= 30,", "WorkOther"},
+		{"another-variable", "p.go", "level += i", "spare += i", "Work"},
+		{"swapped-literals", "p.go", "{1, 2}, []int{3, 4}", "{3, 4}, []int{1, 2}", "Work"},
+		{"padding", "p.go", "; _ [56]byte", "", "Work"},
+		{"rare-path", "p.go", "range 100 ", "range 100000000 ", "Work"},
+		{"function-value", "p.go", "return 11", "return 12", "Work"},
+		{"reflection", "p.go", "short", "other", "Work"},
+		{"called-by-assembly", "p.go", "21", "22", "Work"},
+		{"generic", "leaf/l.go", "51", "52", "Work"},
+		{"test-helper", "p_test.go", "return 1", "return 9", "Work"},
+		{"earlier-benchmark", "p.go", "rounds = 4", "rounds = 40", "Other"}, // the look finds its effect on Work
+		{"interface-method", "p.go", "x + 1", "x/3 + 1", "init"},
+		{"table", "p.go", "int, 10)", "int, 99)", "init"},
+		{"gc-setting", "p.go", "(400)", "(5)", "init"},
+		{"new-init", "leaf/l.go", "const C", "func init() { println() }\nconst C", "init"},
+		{"test-main", "p_test.go", "31", "32", "init"},
+		{"embedded", "e.md", "ab", "cd", "unknown"},
+		{"assembly", "a.s", "\tJMP", "\tNOP\n\tJMP", "unknown"},
+		{"data", "testdata/x", "61", "62", "unknown"},
+		{"godebug", "p_test.go", "package", "//go:debug panicnil=1\npackage", "unknown"},
+		{"new-import", "p.go", `"dep"`, `"dep"; _ "image/png"`, "unknown"},
+	}
+	files := repotest.Files{
+		"repo/go.mod":     "module m\ngo 1.24\nrequire dep v0.0.0\nreplace dep => ./dep\n",
+		"repo/dep/go.mod": "module dep\n", "repo/dep/d.go": "package dep\nfunc F() int { return 1 }",
+	}
+	edits := repotest.Files{}
+	for _, c := range cases {
+		for name, text := range subject {
+			at, text := filepath.Join("repo", c.name, name), strings.ReplaceAll(text, "PKG", "m/"+c.name)
+			if files[at] = text; name == c.file {
+				edits[at] = strings.Replace(text, c.old, c.new, 1)
+			} else if name == "x_test.go" { // so that every case has a changed Go file
+				edits[at] = text + "\nfunc TestNew(*testing.T) {}"
+			}
+		}
+	}
+	reached, notes := compared(t, files, edits)
+	for _, c := range cases {
+		if got, ok := reached["m/"+c.name]; !ok || got != c.want {
+			t.Errorf("%s reaches %q, want %q", c.name, got, c.want)
+		}
+	}
+	if t.Failed() {
+		t.Log(notes)
+	}
+}
+
+func TestChangesBeyondThePackage(t *testing.T) {
+	testsize.Compiles(t)
+	type files = repotest.Files
+	const plain = "package q\n//go:noinline\nfunc F() {}\n"
+	for name, c := range map[string]struct {
+		before, after files
+		flags, want   string
+	}{
+		"only constants": {
+			files{"repo/q/q.go": "package q\nimport \"m/c\"\nfunc F() { println(c.C) }", "repo/c/c.go": "package c\nconst C = 1"},
+			files{"repo/c/c.go": "package c\nconst C = 2"}, "", "X"},
+		"linkname": {
+			files{"repo/q/q.go": "package q\nimport _ \"unsafe\"\n//go:linkname g m.g\nfunc g()\n//go:noinline\nfunc F() { g() }",
+				"repo/g.go": "package p\nfunc g() {}"},
+			files{"repo/g.go": "package p\nfunc g() { println() }"}, "", "X"},
+		"vendored": {
+			files{"repo/go.mod": "module m\ngo 1.24\nrequire d.org/d v1.0.0\n", "repo/d.go": "package p\nimport _ \"d.org/d\"",
+				"repo/vendor/modules.txt": "# d.org/d v1.0.0\n## explicit\nd.org/d\n", "repo/vendor/d.org/d/d.go": "package d"},
+			files{"repo/vendor/d.org/d/d.go": "package d // new"}, "-mod=vendor", "the dependency d.org/d has changed"},
+		"cgo": {
+			files{"repo/q/c.go": "package q\n// int x = 1;\nimport \"C\""},
+			files{"repo/q/c.go": "package q\n// int x = 2;\nimport \"C\""}, "", "m/q uses cgo"},
+		"compiler flags": {nil, files{"repo/q/q.go": plain + "// new"}, "-gcflags=-N", "GOFLAGS has -gcflags"},
+		"equal sources":  {nil, nil, "", "their sources are equal"},
+		"other output":   {nil, files{"repo/q/q.go": plain + "var x int = true"}, "", "not understood"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("GOFLAGS", c.flags)
+			if name == "cgo" {
+				t.Setenv("CGO_ENABLED", "1")
+			}
+			all := files{"repo/go.mod": "module m\ngo 1.24\n", "repo/q/q.go": plain, "repo/p_test.go": `package p
+import ("testing"; "m/q")
+func BenchmarkX(*testing.B) { q.F() }
+func BenchmarkY(*testing.B) {}`}
+			maps.Copy(all, c.before)
+			reached, notes := compared(t, all, c.after)
+			if got := reached["m"]; got != c.want && (got != "unknown" || c.want == "X" || !strings.Contains(notes, c.want)) {
+				t.Errorf("got %q and the notes %q, want %q", got, notes, c.want)
+			}
+		})
+	}
+}

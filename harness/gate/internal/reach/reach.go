@@ -1,0 +1,136 @@
+// Package reach finds the benchmarks that can reach a change, by comparing the compiled symbols of two test binaries.
+//
+// For example, a change turns "const batch = 8" into 80. No function's source has changed, but the bytes of Work have.
+// BenchmarkWork has a relocation to Work, so it reaches the change. BenchmarkOther has no path to Work.
+//
+// Code can only use an address that a relocation has given to it, or to code that ran before it. So the comparison
+// follows all relocations, whether or not their instructions run. That covers function values, and also interfaces and
+// reflection, because a type descriptor refers to all methods of its type. A benchmark runs alone in its process, so
+// the only earlier code is that of the package initializers and of TestMain.
+//
+// Addresses are not compared. A change can still move a variable next to a contended one.
+package reach
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// A Change is the difference between two test binaries of a package.
+type Change struct {
+	pkg     string
+	sides   [2]Listing
+	without map[string]*comparison // by the packages that are left out
+}
+
+// Compare takes the listings of both sides. They must have each linked package that has changed, or that can refer to
+// such a package. All symbols that they lack count as equal.
+func Compare(pkg string, sides [2]Listing) *Change {
+	return &Change{pkg: pkg, sides: sides, without: map[string]*comparison{}}
+}
+
+// Reaches reports whether a benchmark function reaches the change, and whether the initialization of its process does.
+// A function that either listing lacks counts as changed.
+//
+// The caller may know of packages that are linked but never called. Only their initializers count then. Each path in
+// uncalled includes the packages below it.
+func (c *Change) Reaches(function string, uncalled []string) (itself, initialization bool) {
+	x := c.leavingOut(uncalled)
+	roots := c.declared(function)
+	listed := slices.ContainsFunc(roots, func(name string) bool { return len(x.sides[0][name]) > 0 })
+	return !listed || x.differs(roots), x.initialization
+}
+
+// declared returns the names that a function has in the package's internal and external tests.
+func (c *Change) declared(function string) []string {
+	return []string{qualified(c.pkg, function), qualified(c.pkg+"_test", function)}
+}
+
+func (c *Change) leavingOut(uncalled []string) *comparison {
+	key := strings.Join(uncalled, " ")
+	if x := c.without[key]; x != nil {
+		return x
+	}
+	x := &comparison{sides: [2]program{{}, {}}, equal: map[pair]bool{}}
+	roots, uncalledRoots := c.declared("TestMain"), []string(nil)
+	for side, listing := range c.sides {
+		for _, pkg := range slices.Sorted(maps.Keys(listing)) {
+			path, _, _ := strings.Cut(pkg, " ")
+			if slices.ContainsFunc(uncalled, func(top string) bool { return strings.HasPrefix(path+"/", top+"/") }) {
+				uncalledRoots = append(uncalledRoots, initializers(listing[pkg])...)
+				continue
+			}
+			roots = append(roots, initializers(listing[pkg])...)
+			x.sides[side].link(listing[pkg])
+		}
+	}
+	x.initialization = x.differs(roots) || len(uncalledRoots) > 0 && c.leavingOut(nil).differs(uncalledRoots)
+	c.without[key] = x
+	return x
+}
+
+// initializers returns the symbol that lists a package's init functions, unless that list is empty.
+func initializers(symbols []*symbol) (names []string) {
+	for _, s := range symbols {
+		if strings.HasSuffix(s.name, "..inittask") && len(s.targets) > 0 {
+			names = append(names, s.name)
+		}
+	}
+	return names
+}
+
+// A program has the distinct definitions of each name, sorted by checksum. For example, each package that uses an
+// instance of a generic function defines it, and an assembly function has the same name as its ABI wrapper.
+type program map[string][]*symbol
+
+func (p program) link(symbols []*symbol) {
+	for _, s := range symbols {
+		at, found := slices.BinarySearchFunc(p[s.name], s, func(a, b *symbol) int {
+			return cmp.Or(cmp.Compare(a.sum, b.sum), slices.Compare(a.targets, b.targets))
+		})
+		if !found {
+			p[s.name] = slices.Insert(p[s.name], at, s)
+		}
+	}
+}
+
+// A pair is the targets of one relocation on both sides. Their names can differ in the compiler's numbering.
+type pair [2]string
+
+type comparison struct {
+	sides          [2]program
+	equal          map[pair]bool // they reach no difference
+	initialization bool          // an initializer or TestMain reaches one
+}
+
+// differs follows the relocations from the roots on both sides in step, and reports whether it finds a difference.
+func (x *comparison) differs(roots []string) bool {
+	var todo []pair
+	for _, name := range roots {
+		todo = append(todo, pair{name, name})
+	}
+	seen := map[pair]bool{}
+	for ; len(todo) > 0; todo = todo[1:] {
+		p := todo[0]
+		if seen[p] || x.equal[p] {
+			continue
+		}
+		seen[p] = true
+		a, b := x.sides[0][p[0]], x.sides[1][p[1]]
+		if len(a) != len(b) || len(a) == 0 && p[0] != p[1] {
+			return true
+		}
+		for i := range a {
+			if a[i].sum != b[i].sum {
+				return true
+			}
+			for k := range a[i].targets {
+				todo = append(todo, pair{a[i].targets[k], b[i].targets[k]})
+			}
+		}
+	}
+	maps.Copy(x.equal, seen)
+	return false
+}

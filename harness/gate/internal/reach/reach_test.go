@@ -1,0 +1,98 @@
+package reach
+
+//ci:skip-package race
+
+import (
+	"strings"
+	"testing"
+)
+
+const listing = `go: downloading example.com/d v1.0.0
+# m [m.test]
+m.BenchmarkX STEXT size=2 args=0x8 locals=0x0
+	0x0000 00000 (m.go:3)	CALL	m/a.F(SB)
+	0x0000 e8 c3                                            ..
+	rel 0+0 t=R_USEIFACE type:int+0
+	rel 1+4 t=R_CALL m/a.F+0
+	rel 5+4 t=R_CALL m/ab.F+0
+	rel 9+4 t=R_PCREL m..stmp_1+8
+	rel 13+4 t=R_CALL d.init.func1+0
+m.BenchmarkY STEXT size=1
+	rel 1+4 t=R_CALL m/a.F+0
+m..stmp_1 SDATA static size=16
+	rel 0+8 t=R_ADDR go:string."a SDATA size=1+2"+0
+go:string."a SDATA size=1+2" SRODATA dupok size=16
+	0x0000 61                                               a
+# m/a
+m/a.F STEXT size=10
+	rel 1+4 t=R_CALL m/a.F+0
+	rel 5+4 t=R_CALL m/a/b.F+0
+m/a..inittask SNOPTRDATA size=16
+	rel 8+8 t=R_ADDR m/a.init.0+0
+m/a.init.0 STEXT size=20
+# m/a/b
+m/a/b.F STEXT size=30
+# m/ab
+m/ab.F STEXT size=40
+	rel 1+4 t=R_CALL m/ab.F+0
+m/ab.F STEXT dupok size=50
+`
+
+func TestReaches(t *testing.T) {
+	for _, c := range []struct{ old, new, uncalled, want string }{
+		{"m.go:3", "m.go:4", "", ""},
+		{"stmp_1", "stmp_22", "", ""},
+		{"type:int", "type:uint", "", ""},
+		{"# m/ab\n", "# m/ab\nm/ab..inittask SNOPTRDATA size=8\n", "", ""},
+		{"# m/ab\n", "# m/ab\nm/a/b.F STEXT size=30\n", "", ""},
+		{"e8 c3", "e8 c4", "", "X"},
+		{"stmp_1+8", "stmp_1+16", "", "X"},
+		{"rel 9+4", "rel 10+4", "", "X"},
+		{"R_PCREL", "R_ADDR", "", "X"},
+		{"0x0000 61", "0x0000 62", "", "X"},
+		{"init.func1", "init.func2", "", "X"},
+		{"size=40", "size=41", "", "X"},
+		{"size=50", "size=51", "", "X"},
+		{"m.BenchmarkY", "m.BenchmarkZ", "", "Y"},
+		{"size=30", "size=31", "", "XY"},
+		{"size=20", "size=21", "", "init"},
+		{"size=10", "size=11", "m/a", ""},
+		{"size=30", "size=31", "m/a", ""},
+		{"size=40", "size=41", "m/a", "X"},
+		{"size=20", "size=21", "m/a", "init"},
+	} {
+		var sides [2]Listing
+		for side, text := range []string{listing, strings.ReplaceAll(listing, c.old, c.new)} {
+			var err error
+			if sides[side], err = Parse(strings.NewReader(text)); err != nil || !strings.Contains(listing, c.old) {
+				t.Fatalf("%+v: %v", c, err)
+			}
+		}
+		change, got := Compare("m", sides), ""
+		if itself, _ := change.Reaches("BenchmarkAbsent", nil); !itself {
+			t.Error("a function without a symbol counts as unchanged")
+		}
+		for _, name := range []string{"X", "Y"} {
+			if itself, initialization := change.Reaches("Benchmark"+name, strings.Fields(c.uncalled)); initialization {
+				got = "init"
+			} else if itself {
+				got += name
+			}
+		}
+		if got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestUnknownLines(t *testing.T) {
+	for _, text := range []string{
+		"m.F STEXT size=1", "# m\n\t0x0000 c3  .", listing + "m.F STEXT bytes=1", listing + "m.go:3: a warning",
+		listing + "\t0x0000 c3c3  ..", listing + "\t0x0000 c3", listing + "\treloc 1+4 t=R_CALL m.F+0",
+		listing + "\trel 1+4 t=R_CALL m.F",
+	} {
+		if _, err := Parse(strings.NewReader(text)); err == nil {
+			t.Errorf("%q is accepted", strings.TrimPrefix(text, listing))
+		}
+	}
+}
