@@ -29,6 +29,12 @@ const storeBackport = `package atomic
 func StorePlain(a *Uint64, v uint64) { a.Store(v) }
 `
 
+// variantsBackport is for the releases before 59fa929.
+const variantsBackport = `package variants
+
+var SessionsOnly []Variant
+`
+
 // backport lets the current workloads build in a checkout of xidlab whose core has Visible
 // and lacks VisibleBatch or sessions. Sessions come from the working tree at work, and make
 // plain calls in the checkout. It changes no other checkout.
@@ -67,6 +73,11 @@ func backport(top, work string) error {
 	if dir := filepath.Join(top, "internal", "sync", "atomic"); host.Exists(dir) &&
 		!host.Exists(filepath.Join(dir, "plain_amd64.go")) {
 		if err := os.WriteFile(filepath.Join(dir, "gate_backport.go"), []byte(storeBackport), 0o666); err != nil {
+			return err
+		}
+	}
+	if dir := filepath.Join(top, "variants"); host.Exists(dir) && !host.Exists(filepath.Join(dir, "sessionsonly.go")) {
+		if err := os.WriteFile(filepath.Join(dir, "gate_backport.go"), []byte(variantsBackport), 0o666); err != nil {
 			return err
 		}
 	}

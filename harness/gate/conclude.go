@@ -19,10 +19,15 @@ func (e *Experiment) Result(s *State) *Result {
 		Removed: e.Removed, NewNanos: e.newNanos, AllocTolerance: e.AllocTolerance, Long: e.Long,
 	}
 	for _, b := range s.Subjects {
-		if !e.candidate(b.Benchmark).repaired {
-			r.Benchmarks = append(r.Benchmarks, e.report(b))
+		switch report := e.report(b); {
+		case e.candidate(b.Benchmark).repaired:
+		case e.leavesOut(b, report):
+			r.Unmeasured = append(r.Unmeasured, b.Benchmark)
+		default:
+			r.Benchmarks = append(r.Benchmarks, report)
 		}
 	}
+	e.noteLeftOut(r.Unmeasured)
 	r.Benchmarks = append(r.Benchmarks, e.unjudged...)
 	for i := range r.Benchmarks {
 		e.describeSource(&r.Benchmarks[i])
@@ -36,6 +41,9 @@ func (e *Experiment) Result(s *State) *Result {
 	e.noteUnjudged(r.Benchmarks)
 	e.noteRuledOut(s, r.Benchmarks)
 	switch r.Verdict = Overall(r.Benchmarks); {
+	case r.Verdict == Pass && len(r.Unmeasured) > 0 &&
+		!slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.measured() }):
+		r.Verdict = Inconclusive
 	case len(r.Benchmarks) > 0:
 	case e.allSkip():
 		r.Verdict = Error
@@ -54,16 +62,22 @@ func (e *Experiment) report(b *Subject) Report {
 		r.Verdict, r.Reason = Inconclusive, fmt.Sprintf("it passes alone, but is worse after the earlier benchmarks (time %s): let it prepare its own data",
 			percentOrFactor(e.Rule.Tally(xs).Slowdown))
 	}
+	contradiction := contradictsIdentity
+	if !e.facts(b.Package).identical {
+		r.Unreached, contradiction = r.Identical, contradictsReach
+	}
 	if b.equal && r.Verdict != Pass && len(b.First) > 0 {
-		r.Notes = append(r.Notes, contradictsIdentity)
+		r.Notes = append(r.Notes, contradiction)
 	}
 	if r.Identical || slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 }) {
 		return r
 	}
 	if concurrent := e.candidate(b.Benchmark).concurrent; concurrent && e.ContentionCPUs == 1 {
 		r.Reason = strings.TrimPrefix(r.Reason+"; "+noContention, "; ")
-	} else if !concurrent && e.facts(b.Package).goroutines[function(b.Bench)] {
+	} else if !concurrent && e.facts(b.Package).goroutines[function(b.Bench)].starts {
 		r.Notes = append(r.Notes, goroutinesOnOneCPU)
+	} else if r.Verdict == Pass && e.candidate(b.Benchmark).untraced {
+		r.Notes = append(r.Notes, notTraced)
 	}
 	return r
 }

@@ -3,15 +3,16 @@ package gate
 import (
 	"xidlab/harness/gate/internal/benchout"
 	"xidlab/harness/gate/internal/benchsource"
+	"xidlab/harness/gate/internal/reach"
 	"xidlab/internal/format"
 )
 
 // packageFacts is what the binaries and the listing showed about a package.
 type packageFacts struct {
 	units      benchout.Units
-	identical  bool            // its binaries and testdata are equal
-	excused    bool            // and no other data may differ
-	goroutines map[string]bool // the benchmark functions that start some; nil before a trace
+	identical  bool                    // its binaries and testdata are equal
+	change     *reach.Change           // between its binaries; nil if they are equal, or were not compared
+	goroutines map[string]goroutineUse // by benchmark function; nil before a trace
 }
 
 func (e *Experiment) facts(pkg string) *packageFacts {

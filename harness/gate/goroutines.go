@@ -13,9 +13,17 @@ import (
 	"xidlab/harness/gate/internal/benchsource"
 )
 
-// goroutineStarters adds the benchmark functions that start a goroutine, directly or in a
-// sub-benchmark. Those of the runtime and of package testing do not count.
-func goroutineStarters(file string, found map[string]bool) error {
+// A goroutineUse is what an execution trace shows of a benchmark function and its sub-benchmarks.
+type goroutineUse struct {
+	starts      bool // it starts a goroutine; those of the runtime and of package testing do not count
+	runParallel bool
+	waits       bool // for a sync.WaitGroup
+}
+
+const runParallelFunc, waitFunc = "testing.(*B).RunParallel", "sync.(*WaitGroup).Wait"
+
+// readGoroutines adds what a trace shows of each benchmark function.
+func readGoroutines(file string, found map[string]goroutineUse) error {
 	f, err := os.Open(file)
 	if err != nil {
 		return err
@@ -37,18 +45,29 @@ func goroutineStarters(file string, found map[string]bool) error {
 			continue
 		}
 		change := event.StateTransition()
-		if from, _ := change.Goroutine(); from != trace.GoNotExist {
+		from, to := change.Goroutine()
+		if from != trace.GoNotExist && to != trace.GoWaiting {
 			continue
 		}
 		owner := owners[event.Goroutine()]
 		if owner == "" {
 			owner = outermostBenchmark(event.Stack())
 		}
-		owners[change.Resource.Goroutine()] = owner
-		for start := range change.Stack.Frames() {
-			if owner != "" && !strings.HasPrefix(start.Func, "runtime.") && !strings.HasPrefix(start.Func, "testing.") {
-				found[owner] = true
+		use := found[owner]
+		for frame := range event.Stack().Frames() {
+			use.runParallel = use.runParallel || frame.Func == runParallelFunc
+			use.waits = use.waits || frame.Func == waitFunc
+		}
+		if from == trace.GoNotExist {
+			owners[change.Resource.Goroutine()] = owner
+			for start := range change.Stack.Frames() {
+				if !strings.HasPrefix(start.Func, "runtime.") && !strings.HasPrefix(start.Func, "testing.") {
+					use.starts = true
+				}
 			}
+		}
+		if owner != "" {
+			found[owner] = use
 		}
 	}
 }

@@ -10,7 +10,7 @@ import (
 // A look is the first, brief measurement of a benchmark. In each round, one process of each side runs
 // all benchmarks of a package in the order of go test, so a sample costs no process and no
 // calibration. A look never causes a FAIL. It orders the measurements, limits the slowdown of an
-// undecided benchmark, checks equal binaries, and finds benchmarks that depend on earlier ones.
+// undecided benchmark, checks unchanged code, and finds benchmarks that depend on earlier ones.
 type look struct {
 	pairs     [][2]Slice
 	leftOut   bool // it takes part in no further round
@@ -61,18 +61,20 @@ func (e *Experiment) looked(b Benchmark) (xs []float64, alwaysWorse bool) {
 	return xs, alwaysWorse
 }
 
-// lookAtAll takes up to leastBlocks rounds in at most a third of the remaining budget. A package needs
-// no more when each benchmark has agreed once, unless the budget is scarce and the package has changed.
+// lookAtAll takes up to leastBlocks rounds in about a third of the remaining budget. The second half of that time
+// belongs to the excused benchmarks. They get it even if a round has overrun, because blocks would cost far more.
 func (e *Experiment) lookAtAll(ctx context.Context, scarce bool) error {
 	limit := &budget{total: max(e.Left()/3, 1), began: e.Now(), now: e.Now}
-	for round := 0; round < leastBlocks; round++ {
-		late := limit.spent() > limit.total/2
-		for _, excused := range []bool{false, true} {
+	for round, late := 0, false; round < leastBlocks; round++ {
+		if !late && limit.spent() > limit.total/2 {
+			late, limit = true, &budget{total: max(limit.spent()+e.Left()/5, 1), began: limit.began, now: e.Now}
+		}
+		for _, changed := range []bool{true, false} {
 			for _, g := range e.groups {
-				if e.facts(g.pkg.Path).excused != excused || late && !excused || limit.left() <= 0 {
+				if slices.ContainsFunc(g.candidates, (*candidate).changed) != changed || limit.left() <= 0 {
 					continue
 				}
-				if err := e.lookAt(ctx, g, round, scarce, limit); err != nil {
+				if err := e.lookAt(ctx, g, e.lookMembers(g, limit.total, scarce, late), round, limit); err != nil {
 					return err
 				}
 			}
@@ -81,30 +83,60 @@ func (e *Experiment) lookAtAll(ctx context.Context, scarce bool) error {
 	return nil
 }
 
-// lookAt adds one pair of samples to the benchmarks of a group, if any of them needs one.
-func (e *Experiment) lookAt(ctx context.Context, g *group, round int, scarce bool, limit *budget) error {
-	excused := e.facts(g.pkg.Path).excused
-	most := limit.total / 4 // a costlier benchmark has its blocks as a look
-	if excused {
-		most = limit.total
-	}
-	members := slices.DeleteFunc(slices.Clone(g.candidates), func(c *candidate) bool {
-		return e.candidates[c.Benchmark] != c || c.CPUs != g.target.CPUs || !c.is(works, works) || c.look.leftOut || e.blockCost(c) > most
-	})
-	agreed := func(c *candidate) bool {
+func (c *candidate) changed() bool { return c.compared() && !c.excused }
+
+// lookMembers returns the benchmarks of a group's next round. The group needs none when each has agreed once, unless
+// the budget is scarce and some have changed.
+func (e *Experiment) lookMembers(g *group, total time.Duration, scarce, late bool) []*candidate {
+	var all, changed, doubtful []*candidate
+	changedAgree := true
+	for _, c := range g.candidates {
+		most := total / 4 // a costlier benchmark has its blocks as a look
+		if c.excused {
+			most = total
+		}
+		if e.candidates[c.Benchmark] != c || c.CPUs != g.target.CPUs || !c.compared() || c.look.leftOut ||
+			e.blockCost(c) > most {
+			continue
+		}
 		xs, worse := e.looked(c.Benchmark)
-		return len(xs) > 0 && !worse
+		agrees := len(xs) > 0 && !worse
+		switch all = append(all, c); {
+		case !c.excused:
+			changed, changedAgree = append(changed, c), changedAgree && agrees
+		case len(xs) >= leastPairs && slices.Min(xs) > math.Log1p(beyondNoise):
+			// It will be measured in full. A round without the earlier benchmarks could hide that it depends on them.
+		case !agrees:
+			doubtful = append(doubtful, c)
+		}
 	}
-	open, layout := slices.DeleteFunc(slices.Clone(members), agreed), e.First[round%len(e.First)]
-	if excused {
-		members, layout = open, e.First[0]
+	// One benchmark may prepare the data of another, whichever of them has changed. It takes leastPairs rounds of
+	// all benchmarks to find that out.
+	together := len(changed) > 0 && (leastPairs-1)*g.lookTook <= total/2
+	switch {
+	case late:
+		return doubtful
+	case together && (!changedAgree || len(doubtful) > 0):
+		return all
+	case !changedAgree || scarce:
+		return append(changed, doubtful...)
 	}
-	if len(members) == 0 || len(open) == 0 && !scarce {
+	return doubtful
+}
+
+// lookAt adds one pair of samples to some benchmarks of a group.
+func (e *Experiment) lookAt(ctx context.Context, g *group, members []*candidate, round int, limit *budget) error {
+	if len(members) == 0 {
 		return nil
+	}
+	layout := e.First[round%len(e.First)]
+	if members[0].excused && e.facts(g.pkg.Path).identical {
+		layout = e.First[0]
 	}
 	if err := e.link(ctx, g.pkg.Path, layout); err != nil {
 		return err
 	}
+	began := e.Now()
 	var found [2]index
 	for i := range found {
 		side := Side((i + round) % 2)
@@ -114,6 +146,9 @@ func (e *Experiment) lookAt(ctx context.Context, g *group, round int, scarce boo
 			return err
 		}
 		found[side] = entries.index()
+	}
+	if round == 0 {
+		g.lookTook = e.Now().Sub(began)
 	}
 	for _, c := range members {
 		a, b := found[A].find(c.Bench), found[B].find(c.Bench)

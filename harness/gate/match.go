@@ -19,6 +19,9 @@ type candidate struct {
 	sides       [2]entry
 	concurrent  bool // it runs goroutines in parallel
 	runParallel bool // by testing.B.RunParallel
+	untraced    bool // it is not known whether it does
+	unreached   bool // its function reaches no changed code, so the others go first
+	excused     bool // its code, initialization and data are unchanged, so the look may pass it
 	look        look
 	waits       waitLog
 	repaired    bool // it fails on the base alone, and counts as new
@@ -26,12 +29,15 @@ type candidate struct {
 
 func (c *candidate) is(a, b status) bool { return c.sides[A].status == a && c.sides[B].status == b }
 func (c *candidate) has(s status) bool   { return c.sides[A].status == s || c.sides[B].status == s }
+func (c *candidate) compared() bool      { return c.is(works, works) }
 
 // A group is the candidates of one target in one package.
 type group struct {
 	target     Target
 	pkg        build.Pair
 	candidates []*candidate
+	listTook   time.Duration
+	lookTook   time.Duration // the first round of its look
 }
 
 // without returns names for -test.skip that leave the wanted candidates. They only save time, so the
@@ -43,14 +49,25 @@ func (g *group) without(wanted []*candidate) (names []string) {
 			keep[name] = true
 		}
 	}
+	// A whole function saves more than a sub-benchmark, so those come first.
+	room := 20_000 // Windows allows 32,767 characters
+	add := func(name string) {
+		if !keep[name] && room > 0 {
+			names, keep[name] = append(names, name), true
+			room -= len(Benchmark{Bench: name}.pattern()) + 1
+		}
+	}
+	var leaves []string
 	for _, c := range g.candidates {
-		name := function(c.Bench)
-		if keep[name] {
-			name = c.Bench
+		if keep[function(c.Bench)] {
+			leaves = append(leaves, c.Bench)
 		}
-		if !keep[name] && len(names) < mostRestarts && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+	}
+	for _, c := range g.candidates {
+		add(function(c.Bench))
+	}
+	for _, name := range leaves {
+		add(name)
 	}
 	return names
 }
@@ -67,15 +84,10 @@ func (e *Experiment) list(ctx context.Context) error {
 			groups = append(groups, g)
 		}
 	}
-	var round time.Duration
-	for _, g := range groups {
-		for _, c := range g.candidates {
-			if c.is(works, works) && !e.facts(c.Package).excused || c.has(unlisted) {
-				round += e.blockCost(c)
-			}
-		}
+	if err := e.markUnreached(ctx); err != nil {
+		return err
 	}
-	e.advise(round)
+	e.advise(e.listedRound())
 	e.candidates = map[Benchmark]*candidate{}
 	for _, g := range groups {
 		if err := e.addConcurrent(ctx, g); err != nil {
@@ -104,6 +116,18 @@ func (e *Experiment) list(ctx context.Context) error {
 	return nil
 }
 
+// listedRound estimates the duration of one block of each benchmark that needs blocks.
+func (e *Experiment) listedRound() (round time.Duration) {
+	for _, g := range e.groups {
+		for _, c := range g.candidates {
+			if c.changed() || c.has(unlisted) {
+				round += e.blockCost(c)
+			}
+		}
+	}
+	return round
+}
+
 func (e *Experiment) nothingMatches() error {
 	var patterns []string
 	for _, t := range e.Targets {
@@ -124,6 +148,7 @@ func (e *Experiment) blockCost(c *candidate) time.Duration {
 
 // listGroup lists both sides, leaving out some names, and pairs their entries.
 func (e *Experiment) listGroup(ctx context.Context, t Target, p build.Pair, without []string) (*group, error) {
+	began := e.Now()
 	var sides [2]listing
 	for _, side := range []Side{B, A} {
 		pkg := p.Sides[side]
@@ -152,7 +177,9 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p build.Pair, with
 			return nil, err
 		}
 	}
-	g := &group{t, p, match(Benchmark{Package: p.Path, CPUs: t.CPUs}, sides)}
+	g := &group{target: t, pkg: p, candidates: match(Benchmark{Package: p.Path, CPUs: t.CPUs}, sides)}
+	g.listTook = e.Now().Sub(began)
+	e.excuse(g)
 	e.groups = append(e.groups, g)
 	return g, cmp.Or(e.markMissingData(ctx, g), e.markRepairs(ctx, g))
 }
@@ -194,7 +221,8 @@ func (e *Experiment) place(c *candidate) {
 		report(Inconclusive, errTimeUp.Error())
 	case c.is(skips, absent), b.status == absent && e.AllowRemoved:
 		e.Removed = append(e.Removed, c.Benchmark)
-	case c.repaired, c.is(absent, skips), c.is(absent, works) && (e.AllowNew || e.MayBeNew != nil && e.MayBeNew(c.Benchmark)):
+	case c.repaired, c.is(absent, skips), c.is(absent, works) && (e.AllowNew || e.MayBeNew != nil && e.MayBeNew(c.Benchmark)),
+		(c.is(absent, works) || c.is(skips, works)) && e.optional(c.Benchmark):
 		e.New = append(e.New, c.Benchmark)
 	case c.is(works, absent):
 		report(Error, fmt.Sprintf("the benchmark is in %s, but not in the working tree: if it was removed or renamed, add -allow-removed", base))

@@ -15,6 +15,8 @@ const (
 	outcomeNew     Verdict = "new"
 	outcomeRemoved Verdict = "removed"
 	outcomeSkipped Verdict = "skipped"
+
+	outcomeUnmeasured Verdict = "unmeasured"
 )
 
 // outcomeAccepted replaces a verdict that does not count.
@@ -43,6 +45,9 @@ func (r *Result) outcomes() []outcome {
 		}
 		add(b)
 	}
+	for _, b := range r.Unmeasured {
+		add(Report{Benchmark: b, Verdict: outcomeUnmeasured, Reason: "no time was left; a first look shows no slowdown"})
+	}
 	for _, b := range r.New {
 		reason := "the base does not have it"
 		if slices.Contains(r.Repaired, b) {
@@ -69,7 +74,8 @@ func (r *Result) outcomes() []outcome {
 
 // ordered returns the outcomes worst first: by verdict, then by slowdown. Passes keep run order.
 func (r *Result) ordered() []outcome {
-	rank := []Verdict{Fail, Error, Inconclusive, outcomeAccepted, Pass, outcomeNew, outcomeRemoved, outcomeSkipped}
+	rank := []Verdict{Fail, Error, Inconclusive, outcomeAccepted, outcomeUnmeasured, Pass, outcomeNew,
+		outcomeRemoved, outcomeSkipped}
 	all := r.outcomes()
 	slices.SortStableFunc(all, func(a, b outcome) int {
 		if a.Verdict != b.Verdict || a.Verdict == Pass {
@@ -93,6 +99,9 @@ func (b *Report) words() string {
 	var parts []string
 	if b.Reason != "" {
 		parts = append(parts, b.Reason)
+	}
+	if b.Unreached {
+		return "unchanged code, and a few samples agree"
 	}
 	if b.Identical {
 		return "identical binaries, and a few samples agree"

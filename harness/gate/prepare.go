@@ -36,6 +36,9 @@ type Options struct {
 	AllowNew bool
 	// MayBeNew, if set, selects benchmarks that may be new even without AllowNew.
 	MayBeNew func(Benchmark) bool
+	// Optional, if set, selects benchmarks that get the time which the others leave, unless they look worse. If that
+	// is too little, they are listed in [Result.Unmeasured]. The base may lack or skip them.
+	Optional func(Benchmark) bool
 	// AllowRemoved permits benchmarks that only the base has.
 	AllowRemoved bool
 	// KeepGoing gives a benchmark that cannot be compared the verdict Error, and continues with the
@@ -72,6 +75,14 @@ type Options struct {
 	// Identity passes a package whose binaries are equal after a brief look. It has no effect without
 	// Base, with Setup, or if a file has changed that may be data.
 	Identity bool
+	// Reach extends Identity to each benchmark whose compiled code is equal, with all that it, TestMain and the
+	// initializers can reach. The other benchmarks are measured first.
+	Reach bool
+	// Uncalled, if set, tells Reach of packages that a benchmark links but never calls. Each import path includes
+	// the packages below it.
+	Uncalled func(Benchmark) []string
+	// ReadsNoFiles declares that no changed file outside testdata can be a benchmark's data.
+	ReadsNoFiles bool
 	// Better gives custom metrics a direction, by unit. It overrides the benchmarks' Unit lines.
 	Better map[string]Direction
 	// Accept names benchmarks whose regression is intended. A name covers its sub-benchmarks.
@@ -111,6 +122,7 @@ type Experiment struct {
 	advised    time.Duration // the budget that a note has named
 
 	packageFacts map[string]*packageFacts
+	unequalData  string // why the sides may have different data, or ""
 	injection    injection
 }
 
@@ -152,7 +164,10 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	}
 	listed := e.budget.spent()
 	err = e.sides.Build(ctx, e.First[1:], false, func(pkg string) bool {
-		return !e.facts(pkg).excused && slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool { return b.Package == pkg && e.affordable(e.blockCost(e.candidate(b))) })
+		return slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool {
+			c := e.candidate(b)
+			return b.Package == pkg && !c.excused && e.affordable(e.blockCost(c))
+		})
 	})
 	e.budget.building.Add(int64(e.budget.spent() - listed))
 	return e, err

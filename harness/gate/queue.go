@@ -34,6 +34,8 @@ const (
 	suspect class = iota
 	unseen
 	ordinary
+	optional
+	unreached // is added to the class of a benchmark whose own code is unchanged
 )
 
 func newQueue(cfg *Config, subjects []*Subject) *queue {
@@ -85,10 +87,7 @@ func (cfg *Config) rank(b *Subject, r *Report) rank {
 	xs = append(xs, new(Report).clean(b.First)...)
 	turn := 1 + (len(b.First)+len(b.Confirming))/ampleBlocks
 	out := rank{class: ordinary, price: float64(max(b.Cost, 1)) * float64(turn*turn), room: b.Cost}
-	slowdown, limit := cfg.Rule.Tally(xs).Slowdown, cfg.Rule.Threshold
-	if len(xs) < leastBlocks {
-		limit *= 2
-	}
+	slowdown, limit := cfg.Rule.Tally(xs).Slowdown, cfg.Rule.suspicious(len(xs))
 	worse = worse && r.First.N == 0 || allocatesMore(bySide(b.First), cfg.tolerance)
 	switch {
 	case slices.ContainsFunc(r.Exact, Exact.fails): // it fails whatever its time is
@@ -108,7 +107,22 @@ func (cfg *Config) rank(b *Subject, r *Report) rank {
 	case b.Uncalibrated:
 		out.room *= leastBlocks
 	}
+	if b.optional && out.class == ordinary {
+		out.class = optional
+	}
+	// Noise makes many suspects in a large suite. Only a clear one goes before the benchmarks that reach the change.
+	if b.unreached && (out.class != suspect || len(xs) < leastPairs || cfg.Rule.Tally(xs).Slowdown < beyondNoise) {
+		out.class += unreached
+	}
 	return out
+}
+
+// suspicious returns the median slowdown at which so many samples make a benchmark a suspect.
+func (r Rule) suspicious(samples int) float64 {
+	if samples < leastBlocks {
+		return 2 * r.Threshold
+	}
+	return r.Threshold
 }
 
 // next returns the subject that gets a short block next, or -1.

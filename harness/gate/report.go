@@ -15,11 +15,16 @@ import (
 
 // Headline returns a one-line summary of the result.
 func (r *Result) Headline() string {
-	n, unchecked := map[Verdict]int{}, 0
+	n, unchecked, measured, unchanged := map[Verdict]int{}, 0, 0, 0
 	for _, o := range r.outcomes() {
 		n[o.Verdict]++
 		if o.Long.Status == LongUnchecked {
 			unchecked++
+		}
+		if o.Identical {
+			unchanged++
+		} else if o.measured() {
+			measured++
 		}
 	}
 	against := "itself"
@@ -36,13 +41,16 @@ func (r *Result) Headline() string {
 	if n[Error] > 0 {
 		counts += ", " + format.Plural(n[Error], "error")
 	}
-	for _, v := range []Verdict{outcomeAccepted, outcomeNew, outcomeRemoved, outcomeSkipped} {
+	for _, v := range []Verdict{outcomeAccepted, outcomeUnmeasured, outcomeNew, outcomeRemoved, outcomeSkipped} {
 		if n[v] > 0 {
 			counts += fmt.Sprintf(", %d %s", n[v], v)
 		}
 	}
 	if unchecked > 0 {
 		counts += fmt.Sprintf(", %d with short samples only", unchecked)
+	}
+	if unchanged > 0 {
+		counts += fmt.Sprintf("; %d measured, %d with unchanged code", measured, unchanged)
 	}
 	return fmt.Sprintf("%s: against %s, %s", r.Verdict, against, counts)
 }
@@ -149,6 +157,10 @@ func (r *Result) explanation() string {
 		return "No benchmark was measured on both sides."
 	}
 	if !slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Verdict != Error && !b.Identical }) {
+		if slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Unreached }) {
+			return "No compared benchmark reaches changed code, and a few short samples of each side agree; " +
+				"-measure-identical measures them in full."
+		}
 		return "The binaries are equal, and a few short samples of each side agree; -measure-identical measures them in full."
 	}
 	text := fmt.Sprintf("FAIL needs an e-value (strength of evidence) of %.4g for \"slower\", a change of at least %s, and a confirming second measurement; PASS needs an e-value of 20 for \"not slower by %s\".",
@@ -159,11 +171,17 @@ func (r *Result) explanation() string {
 	return text
 }
 
-// WriteTable writes the result as a text table.
+// WriteTable writes the result as a text table. In a large suite, it only counts the rows with unchanged code.
 func (r *Result) WriteTable(w io.Writer) error {
 	var b strings.Builder
-	all := r.ordered()
-	fmt.Fprintf(&b, "%s\n%s\n", table(all, len(all), format.Line), r.explanation())
+	all, rows := shorten(r.ordered(), largeSuite, func(o outcome) bool { return !o.Identical })
+	if rows > 0 || len(all) == 0 {
+		fmt.Fprintln(&b, table(all, rows, format.Line))
+	}
+	if rows < len(all) {
+		fmt.Fprintln(&b, notListed(all[rows:]))
+	}
+	fmt.Fprintln(&b, r.explanation())
 	for _, o := range all {
 		if lines := o.Profile.lines(); len(lines) > 0 {
 			fmt.Fprintln(&b, format.Line(o.profileHeading()))
@@ -189,7 +207,8 @@ func (r *Result) WriteJSON(w io.Writer) error {
 
 // WriteAnnotations writes GitHub Actions annotations: an error for each FAIL and ERROR, and a
 // notice for every other outcome except a plain PASS (one without a Reason, a note or a
-// changed metric). The worst come first, because GitHub shows only ten of each level.
+// changed metric). The worst come first, because GitHub shows only ten of each level. If there would be
+// more notices, only findings get one, and a last notice counts the rest.
 func (r *Result) WriteAnnotations(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	annotate := func(level string, o outcome) {
@@ -204,19 +223,26 @@ func (r *Result) WriteAnnotations(w io.Writer) error {
 		}
 		fmt.Fprintf(out, "::%s %s::%s\n", level, properties, escape(message, false))
 	}
-	var passes []outcome
+	var notices, passes []outcome
 	for _, o := range r.ordered() {
 		switch {
 		case o.Verdict == Fail || o.Verdict == Error:
 			annotate("error", o)
 		case o.Verdict != Pass:
-			annotate("notice", o)
+			notices = append(notices, o)
 		case o.remarkable(r.Rule.Threshold):
 			passes = append(passes, o)
 		}
 	}
-	for _, o := range passes {
+	notices, shown := shorten(append(notices, passes...), mostNotices, r.isFinding)
+	if len(notices) > mostNotices {
+		shown = min(shown, mostNotices-1)
+	}
+	for _, o := range notices[:shown] {
 		annotate("notice", o)
+	}
+	if shown < len(notices) {
+		fmt.Fprintf(out, "::notice title=xbench gate::%s\n", notListed(notices[shown:]))
 	}
 	return out.Flush()
 }

@@ -28,6 +28,7 @@ type Result struct {
 	AllocTolerance float64            `json:"alloc_tolerance,omitempty"` // [Options.AllocTolerance], as a fraction
 	Long           time.Duration      `json:"long_ns,omitempty"`         // [Options.Long]
 	Repaired       []Benchmark        `json:"repaired,omitempty"`        // those of New that fail on the base
+	Unmeasured     []Benchmark        `json:"unmeasured,omitempty"`      // the verdict does not cover these; see [Options.Optional]
 }
 
 // ResultSchema is the version of [Result].

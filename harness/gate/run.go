@@ -79,7 +79,9 @@ type Subject struct {
 	Units     map[string]Unit `json:"units,omitempty"`     // the custom metrics that are judged
 	Identical *[2]Slice       `json:"identical,omitempty"` // a sample of each side, if the benchmark passes by identity
 
-	equal bool // its binaries are equal, so a PASS needs no long samples
+	equal     bool // its code and data are equal, so a PASS needs no long samples
+	unreached bool // its function reaches no changed code
+	optional  bool // see [Options.Optional]
 }
 
 // A Progress describes the latest block and how far the run has advanced.

@@ -37,7 +37,8 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 		if b.Long.Length != e.Long {
 			b.Long = LongSamples{Length: e.Long}
 		}
-		b.Identical, b.equal = nil, e.facts(b.Package).excused
+		c := e.candidate(b.Benchmark)
+		b.Identical, b.equal, b.unreached, b.optional = nil, c.excused, c.unreached, e.optional(b.Benchmark)
 	}
 	scarce := !e.affordable(2 * s.round())
 	if e.Base != "" && (len(s.Subjects) != 1 || s.Subjects[0].equal) {
@@ -53,7 +54,7 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 		}
 		if !b.Uncalibrated {
 			e.markDependent(ctx, c)
-		} else if b.Identical == nil && !scarce && e.affordable(b.Cost) {
+		} else if b.Identical == nil && !scarce && !b.optional && e.affordable(b.Cost) {
 			if err := e.calibrate(ctx, b, reserve); err != nil {
 				return err
 			}
@@ -63,10 +64,10 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 	return e.timeNew(ctx, max(reserve, leastBlocks*s.round()))
 }
 
-// round estimates the duration of one block of each changed benchmark that has none yet.
+// round estimates the duration of one block of each changed and required benchmark that has none yet.
 func (s *State) round() (sum time.Duration) {
 	for _, b := range s.Subjects {
-		if !b.equal && b.Error == "" && b.Untimed == "" && len(b.First) == 0 {
+		if !b.equal && !b.optional && b.Error == "" && b.Untimed == "" && len(b.First) == 0 {
 			sum += b.Cost
 		}
 	}

@@ -25,7 +25,8 @@ type Report struct {
 
 	Long      LongReport `json:"long,omitzero"`
 	Metrics   []Metric   `json:"metrics,omitempty"`
-	Identical bool       `json:"identical,omitempty"` // it passes because the binaries are equal and a few samples agree; its figures are of one sample
+	Identical bool       `json:"identical,omitempty"` // it passes because its code is equal and a few samples agree; its figures are of one sample
+	Unreached bool       `json:"unreached,omitempty"` // it is Identical although the binaries differ; see [Options.Reach]
 	Accepted  bool       `json:"accepted,omitempty"`  // its FAIL or INCONCLUSIVE does not count; see [Options.Accept]
 	Notes     []string   `json:"notes,omitempty"`     // limitations of this comparison
 	File      string     `json:"file,omitempty"`      // where the benchmark is declared, from the top of the repository

@@ -1,0 +1,33 @@
+package gate
+
+import (
+	"fmt"
+
+	"xidlab/internal/format"
+)
+
+func (e *Experiment) optional(b Benchmark) bool { return e.Optional != nil && e.Optional(b) }
+
+// leavesOut reports whether the budget has ended before the verdict of an optional benchmark, and its samples so far
+// show no sign of a regression. Any other undecided benchmark is inconclusive.
+func (e *Experiment) leavesOut(b *Subject, final Report) bool {
+	outOfTime := b.Uncalibrated || e.Rule.assess(b, e.AllocTolerance, false).needs.first
+	if !b.optional || final.Verdict != Inconclusive || !outOfTime {
+		return false
+	}
+	xs, worse := e.looked(b.Benchmark)
+	xs = append(xs, new(Report).clean(b.First)...)
+	return len(xs) > 0 && !worse && !allocatesMore(bySide(b.First), e.AllocTolerance) &&
+		e.Rule.Tally(xs).Slowdown < e.Rule.suspicious(len(xs))
+}
+
+func (e *Experiment) noteLeftOut(left []Benchmark) {
+	var names []string
+	for _, b := range left {
+		names = append(names, b.String())
+	}
+	if len(left) > 0 {
+		e.note(fmt.Sprintf("the verdict does not cover %s, which had only a first look: %s; raise -budget, or name "+
+			"their workloads with -workload", format.Plural(len(left), "benchmark"), format.First(names, 3)))
+	}
+}

@@ -1,0 +1,119 @@
+package gate
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/harness/gate/internal/reach"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
+)
+
+func TestOnlyReachedBenchmarksAreMeasured(t *testing.T) {
+	testsize.Compiles(t)
+	o := change(t, map[string]string{"README.md": "«four|seven»", "size": "a", "p_test.go": testFile(`var rounds, keys int
+func BenchmarkTune(b *testing.B) { rounds = «1|5000»; takes(b, 1000) }
+func BenchmarkTuned(b *testing.B) { takes(b, 1000+rounds) }
+func BenchmarkFill(b *testing.B) { keys = 1; takes(b, 1000) }
+func BenchmarkHas(b *testing.B) { takes(b, 1000+keys*«1|5000») }
+func BenchmarkSlower(b *testing.B) { takes(b, «1000|2000») }
+func BenchmarkReads(b *testing.B) { text, _ := os.ReadFile("README.md"); takes(b, 1000*len(text)) }`)})
+	o.Reach = true
+	r := runGate(t, o)
+	matches(t, printed(t, r), `Tune +PASS .* 7 `, `Fill +PASS +1000 +1000 +unchanged code`, `Slower +FAIL`,
+		`Tuned +INCONCLUSIVE .*worse after the earlier`, `Has +INCONCLUSIVE .*worse after the earlier`,
+		`Reads +FAIL .*its code is unchanged, but`, `; 5 measured, 1 with unchanged code\n`)
+	matches(t, reportText(t, r.WriteJSON), `"identical": true,\s+"unreached": true`)
+
+	o.Targets[0].Bench, o.Identity = "Fill", false
+	matches(t, printed(t, runGate(t, o)), `Fill +PASS .* 7 `)
+	o.Identity = true
+	testfile.Write(t, filepath.Join(o.Dir, "size"), "bb")
+	matches(t, printed(t, runGate(t, o)), `Fill +PASS .* 7 `)
+	o.ReadsNoFiles = true
+	matches(t, printed(t, runGate(t, o)), `Fill +PASS .*unchanged code`, `No compared benchmark reaches`)
+}
+
+func TestExcuse(t *testing.T) {
+	const listing = "# m\nm.BenchmarkX STEXT size=1\n\trel 1+4 t=R_CALL m/a.F+0\nm.TestMain STEXT size=2\n" +
+		"m.Unused STEXT size=3\n# m/a\nm/a.F STEXT size=4\n"
+	for _, c := range []struct {
+		changed, data, uncalled string
+		unreached, excused      bool
+	}{
+		{"size=1", "", "", false, false}, {"size=2", "", "", true, false}, {"size=3", "", "", true, true},
+		{"size=3", "a file", "", true, false}, {"size=4", "", "", false, false}, {"size=4", "", "m/a", true, true},
+	} {
+		a, _ := reach.Parse(strings.NewReader(listing))
+		b, _ := reach.Parse(strings.NewReader(strings.Replace(listing, c.changed, "size=9", 1)))
+		e, x := withLook(Slice{})
+		e.unequalData, e.facts("").change = c.data, reach.Compare("m", [2]reach.Listing{a, b})
+		e.Uncalled = func(Benchmark) []string { return strings.Fields(c.uncalled) }
+		e.excuse(&group{candidates: []*candidate{x}})
+		if x.unreached != c.unreached || x.excused != c.excused || (len(e.Notes) > 0) != (c.unreached != c.excused) {
+			t.Errorf("%+v: unreached %v, excused %v, notes %q", c, x.unreached, x.excused, e.Notes)
+		}
+	}
+}
+
+func TestReachedBenchmarksGoFirst(t *testing.T) {
+	for _, c := range []struct {
+		look []float64 // of the cheap, unreached benchmark 0
+		want int
+	}{{nil, 1}, {[]float64{0.2, 0.2, 0.2}, 1}, {[]float64{1}, 1}, {[]float64{1, 1, 1}, 0}} {
+		cfg, s := modelled(1, 0, ample, unchanged, unchanged)
+		s.Subjects[0].unreached, s.Subjects[0].Cost = true, 1
+		cfg.looked = func(b Benchmark) ([]float64, bool) {
+			if b == s.Subjects[0].Benchmark {
+				return c.look, c.look != nil
+			}
+			return []float64{0}, false
+		}
+		if got := newQueue(cfg, s.Subjects).next(ample); got != c.want {
+			t.Errorf("%+v: benchmark %d goes first", c, got)
+		}
+	}
+}
+
+func TestLookMembers(t *testing.T) {
+	for _, c := range []struct {
+		took         time.Duration
+		scarce, late bool
+		want         string
+	}{
+		{0, false, false, "Agreed Changed Doubtful Gross"}, {0, true, true, "Doubtful"},
+		{time.Hour, false, false, "Doubtful"}, {time.Hour, true, false, "Changed Doubtful"},
+	} {
+		e, _ := withLook(Slice{})
+		g := &group{lookTook: c.took}
+		for name, ns := range map[string]float64{"Changed": 1, "Agreed": 1, "Doubtful": 1.2, "Gross": 2} {
+			x := &candidate{Benchmark: Benchmark{Bench: name}, excused: name != "Changed"}
+			x.sides[A].status, x.sides[B].status = works, works
+			x.look.pairs = slices.Repeat([][2]Slice{{{Nanoseconds: 1}, {Nanoseconds: ns}}}, leastPairs)
+			g.candidates, e.candidates[x.Benchmark] = append(g.candidates, x), x
+		}
+		var got []string
+		for _, x := range e.lookMembers(g, time.Hour, c.scarce, c.late) {
+			got = append(got, x.Bench)
+		}
+		if slices.Sort(got); strings.Join(got, " ") != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+func TestSkipListPrefersFunctions(t *testing.T) {
+	g := &group{}
+	for i := range 5000 {
+		g.candidates = append(g.candidates, &candidate{Benchmark: Benchmark{Bench: fmt.Sprint("BenchmarkMany/", i)}})
+	}
+	g.candidates = append(g.candidates, &candidate{Benchmark: Benchmark{Bench: "BenchmarkLast/x"}})
+	got := g.without(g.candidates[:1])
+	if got[0] != "BenchmarkLast" || got[1] != "BenchmarkMany/1" || len(strings.Join(got, "$/^$|^")) > 30_000 {
+		t.Errorf("%d names, first %q", len(got), got[:2])
+	}
+}
