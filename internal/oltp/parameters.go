@@ -54,6 +54,20 @@ func All(rows int) (loads []*Load) {
 	return loads
 }
 
+// Each sample of the gate fills a new store, so its default table is small. The scorecard also ranks at GateWorkers.
+const GateRows, GateWorkers = 10_000, 256
+
+// Gated returns the workloads that the gate has as benchmarks.
+func Gated() (loads []*Load) {
+	for _, f := range families {
+		for _, rows := range []float64{GateRows, DefaultRows} {
+			loads = append(loads, f.with(parameter.Values{"rows": rows}),
+				f.with(parameter.Values{"rows": rows, "workers": GateWorkers}))
+		}
+	}
+	return loads
+}
+
 // Families returns the names of the workloads without their parameters.
 func Families() (names []string) {
 	for _, f := range families {

@@ -18,6 +18,8 @@ const (
 	BuiltinTrace  = "pgbench-mixed"  // the replay of trace.Pgbench
 	OldRows       = "old-rows"       // its setup is a million transactions
 	StalledVacuum = "stalled-vacuum" // a benchmark of package gate/workloads
+
+	SessionRollback = "session-rollback" // another one
 )
 
 // A Command takes workloads by name.
@@ -33,7 +35,7 @@ const (
 // An Entry is one workload.
 type Entry struct {
 	Name, Summary string
-	Load          workload.Load // nil for BuiltinTrace, which depends on -pace, and for StalledVacuum
+	Load          workload.Load // nil for BuiltinTrace, which depends on -pace, and for those of the gate alone
 	Kind          result.Kind
 	Scorecard     bool // it is no default workload, but the default run adds it for the scorecard
 	*Group
@@ -49,14 +51,13 @@ type Group struct {
 	Refusals map[Command]string
 }
 
-const notGated = "runs on the store, which the gate does not build in its base: " +
+const notGated = "is not among the gate's benchmarks: " +
 	"measure it with xbench run at both commits, and use xbench compare"
 
 var (
 	defaults = &Group{Heading: "WORKLOADS", Default: true}
 	store    = &Group{Heading: defaults.Heading, Refusals: map[Command]string{
 		Check:   "runs on the store: xbench run checks its sums, and check -isolation checks the store",
-		Gate:    notGated,
 		Predict: "starts goroutines, which predict cannot simulate: measure it with xbench run",
 	}}
 	operations = &Group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; " +
@@ -65,8 +66,8 @@ var (
 		Heading: "ON AN MVCC STORE, run only when named; -workload ssi (serializable snapshot isolation) selects all"}
 	scripts = &Group{Heading: "ONLY FOR xbench check", Default: true, Only: Check,
 		Refusals: map[Command]string{Check: "makes random calls for the history checker: give it to xbench check"}}
-	stalls = &Group{Heading: "ONLY FOR xbench gate", Only: Gate,
-		Refusals: map[Command]string{Gate: "is a Go benchmark that blocks a vacuum: give it to xbench gate"}}
+	gateOnly = &Group{Heading: "ONLY FOR xbench gate", Only: Gate,
+		Refusals: map[Command]string{Gate: "exists only as a Go benchmark: give it to xbench gate"}}
 )
 
 // scorecard has the single operations that the scorecard uses, and their kinds.
@@ -94,8 +95,10 @@ func All() (all []Entry) {
 	all = add(all, operations, workload.Operations()...)
 	all = add(all, levels, workload.Stored()...)
 	all = add(all, scripts, stress.Scripts()...)
-	return append(all, Entry{Name: StalledVacuum, Kind: result.KindCalls, Group: stalls,
-		Summary: "memory that a transaction leaves behind while the vacuum is stalled"})
+	return append(all, Entry{Name: StalledVacuum, Kind: result.KindCalls, Group: gateOnly,
+		Summary: "memory that a transaction leaves behind while the vacuum is stalled"},
+		Entry{Name: SessionRollback, Kind: result.KindSessions, Group: gateOnly,
+			Summary: "aborting transactions through each worker's own session: Begin, Rollback"})
 }
 
 type summarized interface {
@@ -142,7 +145,12 @@ func Names(keep func(Entry) bool) (names []string) {
 	return names
 }
 
-// ThroughSessions reports whether e is a microbenchmark that also runs on a variant with only sessions.
+// NeedsPlainCalls reports whether the gate cannot run e on a variant with only sessions.
+func (e Entry) NeedsPlainCalls() bool {
+	return e.Kind != result.KindSessions && e.Kind != result.KindHorizon && e.Kind != result.KindStore
+}
+
+// ThroughSessions reports whether e is a microbenchmark of run that also runs on a variant with only sessions.
 func (e Entry) ThroughSessions() bool {
-	return e.Kind == result.KindSessions || e.Kind == result.KindHorizon
+	return (e.Kind == result.KindSessions || e.Kind == result.KindHorizon) && e.Refusal(Run) == ""
 }

@@ -40,6 +40,10 @@ func find(by Command, name string) ([]Entry, error) {
 	} else if err != nil {
 		return nil, err
 	} else if l != nil {
+		if by == Gate && !slices.ContainsFunc(oltp.Gated(), func(g *oltp.Load) bool { return g.Name() == l.Name() }) {
+			return nil, fmt.Errorf("workload %q %s; the gate takes only the parameters rows=%d and workers=%d",
+				name, notGated, oltp.GateRows, oltp.GateWorkers)
+		}
 		return add(nil, store, l), nil
 	}
 	base := parameter.Base(name)

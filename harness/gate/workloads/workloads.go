@@ -14,6 +14,7 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/oltp"
 )
 
 // A Variant is a manager and its name in the benchmarks.
@@ -22,7 +23,7 @@ type Variant struct {
 	New  func() core.Manager
 }
 
-// Benchmark runs every default workload and every single operation on the variants, with
+// Benchmark runs every default workload, every single operation and the store on the variants, with
 // GOMAXPROCS workers. An iteration is a unit of work, as in xbench run.
 func Benchmark(b *testing.B, variants ...Variant) {
 	var loads []workload.Load
@@ -40,10 +41,17 @@ func Benchmark(b *testing.B, variants ...Variant) {
 		}
 		onAll(b, inFull{l}, variants)
 	})
-	for _, l := range loads {
+	for _, l := range append(loads, sessionRollback{}) {
 		b.Run(l.Name(), func(b *testing.B) { onAll(b, l, variants) })
 	}
 	b.Run("stalled-vacuum", func(b *testing.B) { onAllStalled(b, variants) })
+	for _, l := range oltp.Gated() {
+		b.Run(l.Name(), func(b *testing.B) {
+			for _, v := range variants {
+				b.Run("variant="+v.Name, func(b *testing.B) { onStore(b, l, v) })
+			}
+		})
+	}
 }
 
 // inFull refuses a manager on which the built-in trace would skip work. Otherwise the loss
@@ -91,13 +99,13 @@ func onAll(b *testing.B, l workload.Load, variants []Variant) {
 	}
 }
 
-func run(b *testing.B, l workload.Load, v Variant) {
-	threads := runtime.GOMAXPROCS(0)
+// start starts the workload on a new manager, or skips b if the manager cannot run it.
+func (v Variant) start(b *testing.B, l workload.Load, workers int) workload.Run {
 	m := v.open(b)
 	if err := fallback(m); err != nil {
 		b.Skip(err)
 	}
-	load, err := l.Start(m, threads, 1)
+	load, err := l.Start(m, workers, 1)
 	if errors.Is(err, workload.ErrUnsupported) {
 		b.Skip(err)
 	}
@@ -105,6 +113,12 @@ func run(b *testing.B, l workload.Load, v Variant) {
 		b.Fatal(err)
 	}
 	b.ReportAllocs()
+	return load
+}
+
+func run(b *testing.B, l workload.Load, v Variant) {
+	threads := runtime.GOMAXPROCS(0)
+	load := v.start(b, l, threads)
 	if threads == 1 {
 		w := load.Worker(0)
 		runtime.GC() // what Start left

@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"runtime"
+	"slices"
 	"testing"
 
 	"xidlab/core"
@@ -10,7 +11,7 @@ import (
 
 func BenchmarkWorkload(b *testing.B) {
 	var all []Variant
-	for _, v := range variants.All {
+	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
 		open := v.New
 		if v.Name == "epoch-tsc" { // by name, because this file also compiles against the release
 			open = withAllCPUs(open)

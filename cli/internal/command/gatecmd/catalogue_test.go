@@ -8,20 +8,25 @@ import (
 
 	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/workloads"
+	"xidlab/internal/oltp"
 	"xidlab/internal/test/testsize"
 )
 
 func TestEveryGatedWorkloadIsABenchmark(t *testing.T) {
 	testsize.Compiles(t)
 	names := workloads.Names(func(e workloads.Entry) bool { return e.Refusal(workloads.Gate) == "" })
-	chosen, err := (&gateFlags{workload: strings.Join(slices.Concat(names, gateLoads, quickGateLoads, twoThreadLoads),
+	chosen, _, err := (&gateFlags{workload: strings.Join(slices.Concat(names, gateLoads, quickGateLoads, twoThreadLoads),
 		",")}).loads()
 	if err != nil || !slices.Equal(chosen, names) {
 		t.Fatalf("the gate chooses %v, %v", chosen, err)
 	}
+	for _, l := range oltp.Gated() {
+		names = append(names, l.Name())
+	}
 	cmd := exec.CommandContext(t.Context(), "go", "test", "-C", build.SourceDir(), "-vet=off", "-run", "^$",
 		"-benchtime", "1x",
-		"-cpu", "1", "-bench", "Workload/./^variant=epoch$|Workload/././^variant=epoch$", gatePackage)
+		"-cpu", "1", "-bench", "Workload/./^variant=epoch$|Workload/././^variant=epoch$|"+
+			"Workload/./././^variant=epoch$", gatePackage)
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)

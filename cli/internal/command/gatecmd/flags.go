@@ -67,7 +67,7 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.IntVar(&f.blocks, "blocks", gate.DefaultBlocks, "measure at most `N` blocks of 4 samples per benchmark,\n\tnot counting dropped blocks")
 	fs.DurationVar(&f.slice, "slice", gateSlice, "approximate duration of a short sample")
 	fs.DurationVar(&f.long, "long", time.Second, "duration of the samples that check each verdict; 0 takes none")
-	fs.BoolVar(&f.measureIdentical, "measure-identical", false, "measure packages in full even if their binaries are equal")
+	fs.BoolVar(&f.measureIdentical, "measure-identical", false, "measure benchmarks in full even if their code is unchanged")
 	fs.Func("accept", "list a regression of the benchmark `NAME`, but do not fail;\n\trepeatable", f.addAccepted)
 	fs.Func("better", "judge custom metrics, `UNIT=DIRECTION,...`, such as\n\tMB/s=higher,queries/op=lower", f.addDirections)
 	fs.Func("test-flags", "pass these `FLAGS` to the benchmarks, such as '-short -size=10'", f.addTestFlags)

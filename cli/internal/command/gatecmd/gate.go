@@ -13,20 +13,14 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/workloads"
 	"xidlab/harness/gate"
-	"xidlab/variants"
 )
 
 // What a gate may take, and how much of it goes into a slice and a link order.
@@ -45,15 +39,8 @@ const (
 
 // gateSame are the folders that are the working tree's on both sides: the harness, which does
 // the measuring, and the helpers that gatePackage imports and an older base may lack.
-var gateSame = []string{"harness", "internal/format", "internal/test/testfile", "internal/test/testsize"}
-
-// The workloads that are judged by default: with one thread, and, since threads
-// in each other's way are noisy, a few with two.
-var (
-	gateLoads      = []string{"autocommit", "txn", "txn-snapshot/active=16", "txn-snapshot/active=256", "read-mostly", "long-readers", "scan"}
-	quickGateLoads = []string{"txn", "txn-snapshot/active=16"}
-	twoThreadLoads = []string{"txn"}
-)
+var gateSame = []string{"harness", "internal/format", "internal/oltp", "internal/parameter",
+	"internal/test/testfile", "internal/test/testsize"}
 
 func Command(inv *base.Invocation) *ffcli.Command {
 	f := &gateFlags{}
@@ -73,7 +60,7 @@ EXAMPLES
   xbench gate -self-test                        error rates on this machine
 
 EXIT CODES
-  0    pass: nothing is slower by twice the threshold
+  0    pass: no compared benchmark is slower by twice the threshold
   1    regression: see the lines that FAIL
   2    invalid arguments, or nothing fails and a line says ERROR:
        a benchmark does not build, crashes, hangs, or is on one side only; or all skip themselves
@@ -142,6 +129,7 @@ func (f *gateFlags) options(ctx context.Context, inv *base.Invocation, fs *flag.
 		Timeout: cmp.Or(f.timeout, max(f.budget/10, leastTimeout)), Now: inv.Now,
 
 		Long: f.long, Identity: !f.measureIdentical, Better: f.better, Accept: f.accept, TestArgs: f.testArgs,
+		Reach: true,
 	}
 	if err := f.check(o); err != nil {
 		return nil, nil, exit.UsageError(err)
@@ -160,6 +148,12 @@ func (f *gateFlags) options(ctx context.Context, inv *base.Invocation, fs *flag.
 		if f.variant == "" {
 			o.MayBeNew = ofUnreleased
 		}
+	}
+	if f.pkg == "" && f.workload == "" && !f.brief() {
+		o.Optional = f.optional
+	}
+	if len(f.with) == 0 && f.pkg == "" {
+		o.Uncalled, o.ReadsNoFiles = otherDesigns, true
 	}
 	if f.pkg != "" && f.base != "" {
 		o.ContentionCPUs = 1
@@ -237,81 +231,4 @@ func (f *gateFlags) check(o *gate.Options) error {
 		return errors.New("-save requires -self-test; otherwise use -json, -junit or -summary")
 	}
 	return o.Rule.Check()
-}
-
-// targets returns the benchmarks of the flags, on a machine with so many CPUs.
-func (f *gateFlags) targets(inv *base.Invocation, cpus int) (targets []gate.Target, err error) {
-	var counts []int
-	for _, s := range flagset.Split(cmp.Or(f.cpu, "1")) {
-		n, err := strconv.Atoi(s)
-		if err != nil || n < 1 || n > cpus {
-			return nil, fmt.Errorf("-cpu %s: %q is not a number from 1 to %d, the number of available CPUs", f.cpu, s, cpus)
-		}
-		counts = append(counts, n)
-	}
-	if f.pkg != "" {
-		bench := cmp.Or(f.bench, ".")
-		if _, err := regexp.Compile(bench); err != nil {
-			return nil, fmt.Errorf("-bench: %w", err)
-		}
-		for _, n := range counts {
-			targets = append(targets, gate.Target{Packages: flagset.Split(f.pkg), Bench: bench, CPUs: n})
-		}
-		return targets, nil
-	}
-	loads, err := f.loads()
-	if err != nil {
-		return nil, err
-	}
-	names, packages, err := f.gated(inv)
-	if err != nil {
-		return nil, err
-	}
-	add := func(loads []string, n int) {
-		for _, l := range loads {
-			parts := strings.Split(l, "/")
-			for i, p := range parts {
-				parts[i] = "^" + regexp.QuoteMeta(p) + "$"
-			}
-			bench := "^BenchmarkWorkload$/" + strings.Join(parts, "/")
-			if len(f.with) == 0 {
-				bench += "/^variant=(" + strings.Join(names, "|") + ")$"
-			}
-			targets = append(targets, gate.Target{Packages: packages, Bench: bench, CPUs: n})
-		}
-	}
-	for _, n := range counts {
-		add(loads, n)
-	}
-	if f.cpu == "" && f.workload == "" && !f.quick && cpus > 1 {
-		add(twoThreadLoads, 2)
-	}
-	// A variant with locks waits for a stalled vacuum, so it could not fail there. The epoch
-	// variants share their reclamation.
-	names = slices.DeleteFunc(names, func(name string) bool {
-		v, _ := variants.Find(name)
-		return cmp.Or(v.Family, v.Name) != "epoch" || f.variant == "" && (f.quick || name != "epoch")
-	})
-	if f.workload == "" && len(f.with) == 0 && len(names) > 0 && slices.Contains(counts, 1) {
-		add([]string{workloads.StalledVacuum}, 1)
-	}
-	return targets, nil
-}
-
-// loads returns the names of the chosen workloads.
-func (f *gateFlags) loads() (names []string, err error) {
-	if f.workload == "" {
-		if names = gateLoads; f.quick {
-			names = quickGateLoads
-		}
-		if slices.ContainsFunc(f.designs, func(d build.Design) bool { return d.SessionsOnly }) {
-			names = slices.Concat(names, workloads.Names(workloads.Entry.ThroughSessions))
-		}
-		return names, nil
-	}
-	chosen, err := workloads.Choose(workloads.Gate, flagset.Split(f.workload))
-	for _, e := range chosen {
-		names = append(names, e.Name)
-	}
-	return names, err
 }

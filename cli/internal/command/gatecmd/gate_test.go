@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/exit"
@@ -75,17 +74,19 @@ func TestGateUnpinned(t *testing.T) {
 // TestGateTargets: by default a gate knows every variant, and with -variant the
 // others are not run.
 func TestGateTargets(t *testing.T) {
+	oneThread := len(gateLoads) + len(rankedLoads)
 	for _, c := range []struct {
 		flags gateFlags
 		cpus  int
 		match []string // each a part of the patterns
 		count int
 	}{
-		{gateFlags{}, 4, []string{`^BenchmarkWorkload$/^txn$`, `^txn-snapshot$/^active=256$`}, len(gateLoads) + len(twoThreadLoads) + 1},
-		{gateFlags{}, 1, []string{`^BenchmarkWorkload$/^txn$`, `^stalled-vacuum$/^variant=(epoch)$`}, len(gateLoads) + 1},
+		{gateFlags{}, 4, []string{`^BenchmarkWorkload$/^txn$`, `^txn-snapshot$/^active=256$`}, oneThread + len(twoThreadLoads) + len(sessionLoads) + 1},
+		{gateFlags{}, 1, []string{`^BenchmarkWorkload$/^txn$`, `^stalled-vacuum$/^variant=(epoch)$`}, oneThread + 1},
 		{gateFlags{quick: true}, 4, []string{`^txn$`}, len(quickGateLoads)},
-		{gateFlags{variant: "epoch,rwmutex"}, 1, []string{`/^variant=(rwmutex|epoch)$`}, len(gateLoads) + 1},
-		{gateFlags{variant: "rwmutex"}, 1, nil, len(gateLoads)},
+		{gateFlags{variant: "epoch,rwmutex"}, 1, []string{`/^variant=(rwmutex|epoch)$`}, oneThread + 1},
+		{gateFlags{variant: "rwmutex"}, 1, nil, oneThread},
+		{gateFlags{selfTest: true}, 4, nil, len(gateLoads) + len(twoThreadLoads) + 1},
 		{gateFlags{workload: "txn-snapshot,pgbench-mixed", cpu: "1,2"}, 2, []string{`^active=0$`, `^pgbench-mixed$`}, 10},
 		{gateFlags{pkg: "./a,./b", bench: "X"}, 2, []string{"X"}, 1},
 		{gateFlags{pkg: "./...", cpu: "2"}, 2, []string{"."}, 1},
@@ -184,19 +185,5 @@ func TestGateAnnotatesJSON(t *testing.T) {
 	f := &gateFlags{json: true, annotate: true}
 	if err := f.report(commandtest.Invocation(&out, &log), r, 0); err != nil || !json.Valid(out.Bytes()) || !strings.HasPrefix(log.String(), "::error title=FAIL") {
 		t.Errorf("%v\n%s%s", err, out.String(), log.String())
-	}
-}
-
-func TestGateOfSessionsOnly(t *testing.T) {
-	inv := commandtest.Invocation(nil, nil)
-	inv.Variants = base.OwnVariants
-	if names, _, err := new(gateFlags).gated(inv); err != nil || len(names) != len(variants.All) {
-		t.Errorf("by default the gate compares %v, %v", names, err)
-	}
-	if loads, _ := (&gateFlags{designs: []build.Design{{SessionsOnly: true}}}).loads(); !slices.Contains(loads, "session-guarded") {
-		t.Errorf("a design with only sessions is gated on %v", loads)
-	}
-	if _, _, err := (&gateFlags{variant: "osic"}).gated(inv); err == nil || !strings.Contains(err.Error(), "-with model=./variants/osic") {
-		t.Errorf("got %v", err)
 	}
 }

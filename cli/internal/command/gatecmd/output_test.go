@@ -29,7 +29,7 @@ func TestStepSummaryFits(t *testing.T) {
 	testfile.Write(t, "gate.md", strings.Repeat("\n", stepSummaryLimit-4000))
 	r := &gate.Result{}
 	for i := range 200 {
-		r.Benchmarks = append(r.Benchmarks, gate.Report{Benchmark: gate.Benchmark{Bench: fmt.Sprint("X", i)}, Verdict: gate.Pass})
+		r.Benchmarks = append(r.Benchmarks, gate.Report{Benchmark: gate.Benchmark{Bench: fmt.Sprint("X", i)}, Verdict: gate.Error})
 		r.Notes = append(r.Notes, "a note")
 	}
 	r.Benchmarks[199].Verdict = gate.Fail

@@ -4,12 +4,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
+	"sync"
 
 	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/core"
 	"xidlab/harness/gate"
 	"xidlab/variants"
 )
@@ -58,11 +61,8 @@ func (f *gateFlags) gated(inv *base.Invocation) (names, packages []string, err e
 	}
 	chosen, err := inv.ChosenVariants(f.variant)
 	for _, v := range chosen {
-		if base.BuiltIn(v) && base.SessionsOnly(v) { // the built-in benchmarks must also compile in releases without them
-			if f.variant == "" {
-				continue
-			}
-			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with model=./variants/%[1]s", v.Name)
+		if base.BuiltIn(v) && base.SessionsOnly(v) && f.variant == "" && f.brief() {
+			continue
 		}
 		if !base.BuiltIn(v) || base.Tuned(v.Name) {
 			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with or -pkg, or choose others with -variant", v.Name)
@@ -83,20 +83,44 @@ func (f *gateFlags) modelNotes(inv *base.Invocation) []string {
 		return []string{"-quick leaves out the models of database designs and epoch-tsc, unless -variant names them"}
 	}
 	names, _, _ := f.gated(inv) // options has reported any error
-	notes := base.DesignsOf(inv.Variants).ModelNote(names)
-	if f.variant == "" && slices.ContainsFunc(inv.Variants, base.SessionsOnly) {
-		notes = append(notes, "the variants that offer only sessions are not compared; -with model=./variants/osic compares one")
-	}
-	return notes
+	return base.DesignsOf(inv.Variants).ModelNote(names)
 }
 
 // unreleased reports whether the released xidlab lacks v, a built-in variant. The release must
 // remain usable as a base without -allow-new, and -quick must still fit its budget.
 func unreleased(v variants.Variant) bool { return v.Models != "" || v.NeedsHardwareClock() }
 
-// ofUnreleased reports whether a built-in benchmark runs such a variant.
+var builtIn = slices.Concat(variants.All, variants.SessionsOnly)
+
+// variantOf returns the index in builtIn of the variant that a benchmark runs, or -1.
+func variantOf(b gate.Benchmark) int {
+	return slices.IndexFunc(builtIn, func(v variants.Variant) bool { return strings.HasSuffix(b.Bench, "/variant="+v.Name) })
+}
+
+// ofUnreleased reports whether a built-in benchmark runs an unreleased variant.
 func ofUnreleased(b gate.Benchmark) bool {
-	return slices.ContainsFunc(variants.All, func(v variants.Variant) bool {
-		return unreleased(v) && strings.HasSuffix(b.Bench, "/variant="+v.Name)
+	i := variantOf(b)
+	return i >= 0 && unreleased(builtIn[i])
+}
+
+// designPackages returns the package that declares the manager of each variant in builtIn.
+var designPackages = sync.OnceValue(func() (paths []string) {
+	for _, v := range builtIn {
+		m := v.Small()
+		design := reflect.ValueOf(m)
+		if only, ok := core.AsSessionsOnly(m); ok {
+			design = reflect.ValueOf(only.Design)
+		}
+		paths = append(paths, reflect.Indirect(design).Type().PkgPath())
+	}
+	return paths
+})
+
+// otherDesigns returns the packages of the managers that a built-in benchmark does not run. One benchmark function
+// links them all, but no design may import another.
+func otherDesigns(b gate.Benchmark) []string {
+	i, all := variantOf(b), designPackages()
+	return slices.DeleteFunc(slices.Clone(all), func(path string) bool {
+		return i < 0 || path == all[i] || !strings.HasPrefix(path, "xidlab/variants/")
 	})
 }
