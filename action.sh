@@ -3,11 +3,57 @@
 # It does without actions/setup-go, which would change PATH and GOTOOLCHAIN for the caller's later steps.
 set -euo pipefail
 
-# fail CODE MESSAGE ends the step with an annotation of one line.
+# annotate LEVEL WORDS... writes an annotation of one line.
+annotate() {
+	local message=${*:2}
+	message=${message//%/%25}
+	echo "::$1 title=xbench gate::${message//[$'\r\n']/ }"
+}
+
+# fail CODE WORDS... ends the step with an error.
 fail() {
-	local message=${2//%/%25}
-	echo "::error title=xbench gate::${message//[$'\r\n']/ }"
+	annotate error "${@:2}"
 	exit "$1"
+}
+
+exists() { git rev-parse --verify --quiet --end-of-options "$1^{commit}" &>/dev/null; }
+
+# includes A B succeeds if the commit B is A or one of its ancestors.
+includes() { git merge-base --is-ancestor --end-of-options "$2" "$1" 2>/dev/null; }
+
+# edited succeeds if an earlier step has changed a tracked file or added a Go file.
+edited() { ! git diff --quiet HEAD -- || [[ $(git ls-files --others --exclude-standard '*.go') ]]; }
+
+# choose_base sets $base to what the gate compares with, or fails if that would be the checked-out commit itself.
+choose_base() {
+	local event_base=${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF}
+	case ${GITHUB_EVENT_NAME:-} in
+	merge_group) event_base=${GATE_QUEUE_BASE:-} ;;
+	push)
+		# A new branch has no previous commit, and after a forced push the clone may lack it.
+		event_base=${GATE_PUSH_BASE:-}
+		exists "$event_base" || event_base=${GATE_DEFAULT_BRANCH:+origin/$GATE_DEFAULT_BRANCH}
+		;;
+	pull_request_target)
+		includes HEAD "${GATE_PULL_HEAD:-}" || fail 2 "Under pull_request_target, the checkout lacks the pull request." \
+			"Checking it out would run its code with your secrets. Run the gate on the event pull_request instead."
+		;;
+	esac
+	base=${base:-$event_base}
+	[[ $base ]] || fail 2 "The input base has no default for this event. Give a branch or commit, such as HEAD^."
+	if ! exists "$base" && exists "origin/$base"; then
+		base=origin/$base
+	fi
+	includes "$base" HEAD || return 0
+	if edited; then
+		annotate warning "The base $base includes the checked-out commit, so only uncommitted changes are compared."
+	elif [[ ${GITHUB_EVENT_NAME:-} == push ]] && exists "$event_base" && ! includes "$event_base" HEAD; then
+		annotate notice "The base $base includes the pushed commit, so the gate compares with $event_base."
+		base=$event_base
+	else
+		fail 2 "The base $base includes the checked-out commit, so the gate would compare that commit with itself." \
+			"Check out with fetch-depth: 0, or give an older base, such as HEAD^."
+	fi
 }
 
 # build writes $temp/xbench. Of the caller's Go settings, it keeps only those for downloads and caches.
@@ -34,27 +80,27 @@ build() (
 
 [[ $GATE_FAIL_ON_INCONCLUSIVE =~ ^(true|false)$ ]] ||
 	fail 2 "The input fail-on-inconclusive is '$GATE_FAIL_ON_INCONCLUSIVE'. Give true or false."
-base=${GATE_BASE:-${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF}}
-[[ $base ]] || fail 2 "The input base has a default only in pull requests. Give a branch or commit, such as HEAD^."
-args=("-base=$base")
+base=${GATE_BASE:-}
+args=()
 [[ -z $GATE_PACKAGES ]] || args+=("-pkg=$GATE_PACKAGES")
 while read -r flag; do
 	[[ $flag ]] || continue
 	[[ $flag =~ ^--?[a-z][a-z-]*(=|$) ]] ||
 		fail 2 "The input flags has the line '$flag'. Write one flag on each line, as -name or -name=value."
-	args+=("$flag")
+	if [[ $flag =~ ^--?base= ]]; then base=${flag#*=}; else args+=("$flag"); fi
 done <<<"$GATE_FLAGS"
 cd -- "${GATE_DIRECTORY:-.}" 2>/dev/null ||
 	fail 2 "The working-directory '$GATE_DIRECTORY' is not a folder. Give your module's path in the checkout."
 command -v go >/dev/null || fail 4 "Go is not on the PATH. Run actions/setup-go before this action."
+choose_base
 
 temp=$(mktemp -d "$RUNNER_TEMP/xbench.XXXXXX")
 trap 'rm -rf "$temp"' EXIT
 build || fail 4 "xbench did not build. Check that the job has Go 1.20 or later and can download modules (GOPROXY)."
 
 code=0
-"$temp/xbench" gate "${args[@]}" || code=$?
+"$temp/xbench" gate "-base=$base" ${args[@]+"${args[@]}"} || code=$?
 [[ $code == 3 ]] || exit "$code"
 message="INCONCLUSIVE: a regression was not ruled out. Run the job again, or raise -budget in the input flags."
 [[ $GATE_FAIL_ON_INCONCLUSIVE == false ]] || fail 3 "$message"
-echo "::warning title=xbench gate::$message"
+annotate warning "$message"

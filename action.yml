@@ -2,7 +2,7 @@ name: xbench gate
 description: Fail if a change makes Go benchmarks slower. Check out the full history and set up your Go first.
 inputs:
   base:
-    description: The branch or commit to compare with. The default is the target branch of the pull request.
+    description: The branch or commit to compare with. A pull request, a push and a merge queue have a default.
     default: ''
   packages:
     description: The package patterns, separated by commas. An empty value selects xidlab's own workloads.
@@ -22,6 +22,10 @@ runs:
     - shell: bash
       env:
         GATE_BASE: ${{ inputs.base }}
+        GATE_QUEUE_BASE: ${{ github.event.merge_group.base_sha }}
+        GATE_PUSH_BASE: ${{ github.event.before }}
+        GATE_PULL_HEAD: ${{ github.event.pull_request.head.sha }}
+        GATE_DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
         GATE_PACKAGES: ${{ inputs.packages }}
         GATE_FLAGS: ${{ inputs.flags }}
         GATE_DIRECTORY: ${{ inputs.working-directory }}

@@ -86,14 +86,64 @@ func TestAction(t *testing.T) {
 			}
 			command, env := actionStep(t, c.inputs)
 			s := shell{t, dir, append(env, "GITHUB_ACTION_PATH="+filepath.Join(dir, "the action"),
-				"RUNNER_TEMP="+t.TempDir(), "GITHUB_BASE_REF=main", "GOTOOLCHAIN=local", "GOPROXY=off", "CODE=0")}
+				"RUNNER_TEMP="+t.TempDir(), "GITHUB_BASE_REF=main", "GOTOOLCHAIN=local", "GOPROXY=off", "CODE=0",
+				"GITHUB_EVENT_NAME=pull_request")}
 			s.expect(c.before+" "+command, c.code, "^"+c.output+"$")
 			s.expect(`ls -A "$RUNNER_TEMP"`, 0, `^$`)
 		})
 	}
 }
 
+// TestActionChoosesTheBase runs in a clone with the commits "old", "origin/main" and "new", in that order.
+func TestActionChoosesTheBase(t *testing.T) {
+	testsize.Compiles(t)
+	atRoot(t)
+	t.Parallel()
+	action := t.TempDir()
+	testfile.Write(t, filepath.Join(action, "action.sh"), testfile.Read(t, "action.sh"))
+	testfile.Write(t, filepath.Join(action, "go.mod"), "module xidlab\n\ngo 1.26.0\n")
+	testfile.Write(t, filepath.Join(action, "cmd/xbench/main.go"), fakeXbench)
+	const (
+		clone = `git init -q -b work && for ref in tags/old remotes/origin/main tags/new; do echo $ref >file &&
+			git add file && git -c user.name=x -c user.email=x@example.com -c commit.gpgsign=false commit -qm x &&
+			git update-ref refs/$ref HEAD; done; touch log; `
+		onMain = "git checkout -q origin/main; "
+		itself = `^::error .*with itself.*\n$`
+	)
+	type with = map[string]string
+	gates := func(base string) string { return `\["gate" "-base=` + base + `" "-pkg=./..."\]` }
+	for _, c := range []struct {
+		event  string
+		inputs with
+		before string
+		code   int
+		output string
+	}{
+		{"pull_request", with{"base": "main"}, "", 0, "^" + gates("origin/main")},
+		{"pull_request", with{"base": "main"}, "git branch main old; ", 0, "^" + gates("main")},
+		{"pull_request", with{"before": "old"}, "GITHUB_BASE_REF=main ", 0, "^" + gates("origin/main")},
+		{"pull_request", with{"before": "old"}, onMain + "GITHUB_BASE_REF=main ", 2, itself},
+		{"merge_group", with{"merge_group.base_sha": "old"}, "", 0, "^" + gates("old")},
+		{"push", with{"before": "old"}, "", 0, "^" + gates("old")},
+		{"push", with{"before": "old", "base": "main"}, onMain, 0, `^::notice .*\n` + gates("old")},
+		{"push", with{"before": "new"}, onMain, 2, itself},
+		{"push", with{"before": "0000000", "repository.default_branch": "main"}, "", 0, "^" + gates("origin/main")},
+		{"push", with{"before": "0000000", "repository.default_branch": "main"}, onMain, 2, itself},
+		{"schedule", with{"base": "old", "flags": "-base=new"}, "", 2, itself},
+		{"schedule", with{"base": "HEAD"}, "echo >file; ", 0, `^::warning .*uncommitted.*\n` + gates("HEAD")},
+		{"schedule", with{"base": "HEAD"}, "echo >x.go; ", 0, `^::warning .*uncommitted.*\n` + gates("HEAD")},
+		{"pull_request_target", with{"base": "old", "pull_request.head.sha": "new"}, onMain, 2, `^::error .*secrets.*\n$`},
+		{"pull_request_target", with{"base": "old", "pull_request.head.sha": "new"}, "", 0, "^" + gates("old")},
+	} {
+		command, env := actionStep(t, c.inputs)
+		s := shell{t, t.TempDir(), append(env, "GITHUB_ACTION_PATH="+action, "RUNNER_TEMP="+t.TempDir(),
+			"GITHUB_EVENT_NAME="+c.event, "GITHUB_BASE_REF=", "GOPROXY=off", "CODE=0")}
+		s.expect(clone+c.before+command, c.code, c.output)
+	}
+}
+
 // actionStep returns the command of action.yml, and the environment that it gets from the inputs or their defaults.
+// The map also gives the fields of the event.
 func actionStep(t *testing.T, inputs map[string]string) (command string, env []string) {
 	action := testfile.Read(t, "action.yml")
 	find := func(pattern string) [][]string {
@@ -109,6 +159,9 @@ func actionStep(t *testing.T, inputs map[string]string) (command string, env []s
 			value = find(`\n  ` + m[2] + `:\n.*\n    default: '(.*)'`)[0][1]
 		}
 		env = append(env, m[1]+"="+value)
+	}
+	for _, m := range find(`(\w+): \$\{\{ github\.event\.(\S+) }}`) {
+		env = append(env, m[1]+"="+inputs[m[2]])
 	}
 	return find(` run: (.*)`)[0][1], env
 }
