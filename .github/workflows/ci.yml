@@ -20,6 +20,23 @@ jobs:
         with:
           go-version-file: go.mod
       - run: .ci/run
+  gate:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: go.mod
+      - uses: ./
+        with:
+          packages: '' # xidlab's own workloads
+          flags: |
+            -allow-new
+            -budget=15m
   readme:
     strategy:
       fail-fast: false
