@@ -171,6 +171,15 @@ func TestChangesBeyondThePackage(t *testing.T) {
 			files{"repo/q/q.go": "package q\nimport _ \"unsafe\"\n//go:linkname g m.g\nfunc g()\n//go:noinline\nfunc F() { g() }",
 				"repo/g.go": "package p\nfunc g() {}"},
 			files{"repo/g.go": "package p\nfunc g() { println() }"}, "", "X"},
+		"only external tests": {
+			files{"repo/p_test.go": "package p_test\nimport (\"testing\"; \"m/q\")\nfunc BenchmarkX(*testing.B) { q.F() }"},
+			files{"repo/q/q.go": "package q\nfunc F() { println() }"}, "", "X"},
+		"order of initialization": {
+			files{"repo/r/r.go": "package r", "repo/r.go": "package p\nimport _ \"m/r\""},
+			files{"repo/q/r.go": "package q\nimport _ \"m/r\""}, "", "the order of initialization"},
+		"shared object": {
+			files{"repo/q/q.go": "package q\nvar a, b = &[1]int{1}, &[1]int{1}\nfunc F() { println(a, b) }"},
+			files{"repo/q/q.go": "package q\nvar a, b = &[1]int{1}, a\nfunc F() { println(a, b) }"}, "", "X"},
 		"vendored": {
 			files{"repo/go.mod": "module m\ngo 1.24\nrequire d.org/d v1.0.0\n", "repo/d.go": "package p\nimport _ \"d.org/d\"",
 				"repo/vendor/modules.txt": "# d.org/d v1.0.0\n## explicit\nd.org/d\n", "repo/vendor/d.org/d/d.go": "package d"},

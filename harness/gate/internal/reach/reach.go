@@ -53,7 +53,7 @@ func (c *Change) leavingOut(uncalled []string) *comparison {
 	if x := c.without[key]; x != nil {
 		return x
 	}
-	x := &comparison{sides: [2]program{{}, {}}, equal: map[pair]bool{}}
+	x := &comparison{sides: [2]program{{}, {}}, equal: map[pair]bool{}, partners: [2]map[string]string{{}, {}}}
 	roots, uncalledRoots := c.declared("TestMain"), []string(nil)
 	for side, listing := range c.sides {
 		for _, pkg := range slices.Sorted(maps.Keys(listing)) {
@@ -101,8 +101,19 @@ type pair [2]string
 
 type comparison struct {
 	sides          [2]program
-	equal          map[pair]bool // they reach no difference
-	initialization bool          // an initializer or TestMain reaches one
+	equal          map[pair]bool        // they reach no difference
+	partners       [2]map[string]string // the first name that each side's name was paired with
+	initialization bool                 // an initializer or TestMain reaches one
+}
+
+// oneToOne reports whether neither name has another partner. Otherwise two objects have become one, or the reverse.
+func (x *comparison) oneToOne(p pair) bool {
+	for side, partners := range x.partners {
+		if partners[p[side]] = cmp.Or(partners[p[side]], p[1-side]); partners[p[side]] != p[1-side] {
+			return false
+		}
+	}
+	return true
 }
 
 // differs follows the relocations from the roots on both sides in step, and reports whether it finds a difference.
@@ -119,7 +130,7 @@ func (x *comparison) differs(roots []string) bool {
 		}
 		seen[p] = true
 		a, b := x.sides[0][p[0]], x.sides[1][p[1]]
-		if len(a) != len(b) || len(a) == 0 && p[0] != p[1] {
+		if len(a) != len(b) || len(a) == 0 && p[0] != p[1] || !x.oneToOne(p) {
 			return true
 		}
 		for i := range a {
