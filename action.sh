@@ -45,14 +45,16 @@ choose_base() {
 		base=origin/$base
 	fi
 	includes "$base" HEAD || return 0
-	if edited; then
-		annotate warning "The base $base includes the checked-out commit, so only uncommitted changes are compared."
-	elif [[ ${GITHUB_EVENT_NAME:-} == push ]] && exists "$event_base" && ! includes "$event_base" HEAD; then
+	if [[ ${GITHUB_EVENT_NAME:-} == push ]] && exists "$event_base" && ! includes "$event_base" HEAD &&
+		! { [[ $base == HEAD ]] && edited; }; then
 		annotate notice "The base $base includes the pushed commit, so the gate compares with $event_base."
 		base=$event_base
+	elif edited; then
+		annotate warning "The base $base includes the checked-out commit, so only uncommitted changes are compared."
 	else
-		fail 2 "The base $base includes the checked-out commit, so the gate would compare that commit with itself." \
-			"Check out with fetch-depth: 0, or give an older base, such as HEAD^."
+		local remedy="Give an older base, such as HEAD^, or skip this step for events that add no commit."
+		[[ $(git rev-parse --is-shallow-repository) == false ]] || remedy="Check out with fetch-depth: 0."
+		fail 2 "The base $base includes the checked-out commit, which the gate would compare with itself. $remedy"
 	fi
 }
 

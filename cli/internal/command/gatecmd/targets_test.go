@@ -68,8 +68,11 @@ func TestOptionalDefaults(t *testing.T) {
 		"ycsb-a/rows=10000/variant=engine": {true, true},
 	} {
 		for i := range want {
-			if b := (gate.Benchmark{Bench: "BenchmarkWorkload/" + name, CPUs: i + 1}); o.Optional(b) != want[i] {
-				t.Errorf("%v: want optional to be %v", b, want[i])
+			b := gate.Benchmark{Bench: "BenchmarkWorkload/" + name, CPUs: i + 1}
+			for cpu, want := range map[string]bool{"": want[i], "1,2": want[0]} { // a named count is like the first
+				if f.cpu = cpu; o.Optional(b) != want {
+					t.Errorf("%v with -cpu %q: want optional to be %v", b, cpu, want)
+				}
 			}
 		}
 	}
