@@ -109,8 +109,9 @@ func (e *Experiment) markConcurrent(ctx context.Context, g *group, usable map[st
 
 func (u goroutineUse) concurrent() bool { return u.runParallel || u.waits }
 
-// trace reports whether the query runs goroutines in parallel on either side, unless only reserve is left of the budget.
-func (e *Experiment) trace(ctx context.Context, g *group, q query, reserve time.Duration) (use goroutineUse, err error) {
+// trace reports whether the query runs goroutines in parallel on either side. It fails once only reserve is left.
+func (e *Experiment) trace(ctx context.Context, g *group, q query, reserve time.Duration) (
+	use goroutineUse, err error) {
 	file := filepath.Join(e.sides.Scratch, "trace")
 	for _, side := range []Side{B, A} {
 		if e.Left() < reserve {

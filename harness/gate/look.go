@@ -64,18 +64,21 @@ func (e *Experiment) looked(b Benchmark) (xs []float64, alwaysWorse bool) {
 // lookAtAll takes up to leastBlocks rounds in about a third of the remaining budget. The second half of that time
 // belongs to the excused benchmarks. They get it even if a round has overrun, because blocks would cost far more.
 func (e *Experiment) lookAtAll(ctx context.Context, scarce bool) error {
-	limit := &budget{total: max(e.Left()/3, 1), began: e.Now(), now: e.Now}
+	total := max(e.Left()/3, 1)
+	limit := &budget{total: total, began: e.Now(), now: e.Now}
 	for round, late := 0, false; round < leastBlocks; round++ {
-		if !late && limit.spent() > limit.total/2 {
+		if !late && limit.spent() > total/2 {
 			late, limit = true, &budget{total: max(limit.spent()+e.Left()/5, 1), began: limit.began, now: e.Now}
 		}
 		for _, changed := range []bool{true, false} {
 			for _, g := range e.groups {
-				if slices.ContainsFunc(g.candidates, (*candidate).changed) != changed || limit.left() <= 0 {
+				if slices.ContainsFunc(g.candidates, (*candidate).changed) != changed {
 					continue
 				}
-				if err := e.lookAt(ctx, g, e.lookMembers(g, limit.total, scarce, late), round, limit); err != nil {
-					return err
+				for _, part := range e.lookParts(g, e.lookMembers(g, total, scarce, late), total) {
+					if err := e.lookAt(ctx, g, part, round, limit); err != nil {
+						return err
+					}
 				}
 			}
 		}
@@ -83,50 +86,9 @@ func (e *Experiment) lookAtAll(ctx context.Context, scarce bool) error {
 	return nil
 }
 
-func (c *candidate) changed() bool { return c.compared() && !c.excused }
-
-// lookMembers returns the benchmarks of a group's next round. The group needs none when each has agreed once, unless
-// the budget is scarce and some have changed.
-func (e *Experiment) lookMembers(g *group, total time.Duration, scarce, late bool) []*candidate {
-	var all, changed, doubtful []*candidate
-	changedAgree := true
-	for _, c := range g.candidates {
-		most := total / 4 // a costlier benchmark has its blocks as a look
-		if c.excused {
-			most = total
-		}
-		if e.candidates[c.Benchmark] != c || c.CPUs != g.target.CPUs || !c.compared() || c.look.leftOut ||
-			e.blockCost(c) > most {
-			continue
-		}
-		xs, worse := e.looked(c.Benchmark)
-		agrees := len(xs) > 0 && !worse
-		switch all = append(all, c); {
-		case !c.excused:
-			changed, changedAgree = append(changed, c), changedAgree && agrees
-		case len(xs) >= leastPairs && slices.Min(xs) > math.Log1p(beyondNoise):
-			// It will be measured in full. A round without the earlier benchmarks could hide that it depends on them.
-		case !agrees:
-			doubtful = append(doubtful, c)
-		}
-	}
-	// One benchmark may prepare the data of another, whichever of them has changed. It takes leastPairs rounds of
-	// all benchmarks to find that out.
-	together := len(changed) > 0 && (leastPairs-1)*g.lookTook <= total/2
-	switch {
-	case late:
-		return doubtful
-	case together && (!changedAgree || len(doubtful) > 0):
-		return all
-	case !changedAgree || scarce:
-		return append(changed, doubtful...)
-	}
-	return doubtful
-}
-
 // lookAt adds one pair of samples to some benchmarks of a group.
 func (e *Experiment) lookAt(ctx context.Context, g *group, members []*candidate, round int, limit *budget) error {
-	if len(members) == 0 {
+	if limit.left() <= 0 {
 		return nil
 	}
 	layout := e.First[round%len(e.First)]
@@ -136,25 +98,24 @@ func (e *Experiment) lookAt(ctx context.Context, g *group, members []*candidate,
 	if err := e.link(ctx, g.pkg.Path, layout); err != nil {
 		return err
 	}
-	began := e.Now()
+	q := g.selecting(members)
+	q.skip, q.length = e.Skip, e.lookLength()
 	var found [2]index
 	for i := range found {
 		side := Side((i + round) % 2)
-		q := query{bench: g.target.Bench, skip: e.Skip, without: g.without(members), length: e.lookLength()}
 		entries, err := e.lookRunner(side, members, layout).list(ctx, q, limit)
 		if err != nil {
 			return err
 		}
 		found[side] = entries.index()
 	}
-	if round == 0 {
-		g.lookTook = e.Now().Sub(began)
-	}
 	for _, c := range members {
 		a, b := found[A].find(c.Bench), found[B].find(c.Bench)
 		c.look.failed = a.status == fails && !a.hung || b.status == fails && !b.hung
-		if c.look.leftOut = a.status != works || b.status != works; !c.look.leftOut {
+		if a.status == works && b.status == works {
 			c.look.pairs = append(c.look.pairs, [2]Slice{a.sample, b.sample})
+		} else { // one that only lacked the time may get more
+			c.look.leftOut = a.status == fails || b.status == fails || limit.left() > 0
 		}
 	}
 	return nil

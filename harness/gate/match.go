@@ -37,7 +37,6 @@ type group struct {
 	pkg        build.Pair
 	candidates []*candidate
 	listTook   time.Duration
-	lookTook   time.Duration // the first round of its look
 }
 
 // without returns names for -test.skip that leave the wanted candidates. They only save time, so the

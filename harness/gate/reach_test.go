@@ -89,7 +89,7 @@ func TestLookMembers(t *testing.T) {
 		{time.Hour, false, false, "Doubtful"}, {time.Hour, true, false, "Changed Doubtful"},
 	} {
 		e, _ := withLook(Slice{})
-		g := &group{lookTook: c.took}
+		g := &group{listTook: c.took}
 		for name, ns := range map[string]float64{"Changed": 1, "Agreed": 1, "Doubtful": 1.2, "Gross": 2} {
 			x := &candidate{Benchmark: Benchmark{Bench: name}, excused: name != "Changed"}
 			x.sides[A].status, x.sides[B].status = works, works
@@ -102,6 +102,38 @@ func TestLookMembers(t *testing.T) {
 		}
 		if slices.Sort(got); strings.Join(got, " ") != c.want {
 			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+func TestLookParts(t *testing.T) {
+	for _, c := range []struct {
+		took, startUp time.Duration
+		excused       bool
+		want          string
+	}{
+		{time.Hour, 0, true, "[42 42 6]"}, {0, 0, true, "[90]"}, {time.Hour, 0, false, "[90]"},
+		{time.Hour, time.Minute, true, "[90]"},
+	} {
+		e, _ := withLook(Slice{})
+		g := &group{listTook: c.took}
+		for i := range 90 {
+			x := &candidate{unreached: true, excused: c.excused}
+			x.Bench, x.sides[B].cost = fmt.Sprintf("F%d/%d", i/3, i), c.startUp
+			g.candidates = append(g.candidates, x)
+		}
+		var sizes []int
+		for _, part := range e.lookParts(g, g.candidates, time.Hour) {
+			sizes = append(sizes, len(part))
+		}
+		if fmt.Sprint(sizes) != c.want {
+			t.Errorf("%+v: got %v", c, sizes)
+		}
+		if q := g.selecting(g.candidates[1:6]); q.bench != "^(F0|F1)$" || !slices.Equal(q.without, []string{"F0/0"}) {
+			t.Errorf("%+v", q)
+		}
+		if g.target.Bench = "F/1"; g.selecting(g.candidates[1:6]).bench != "F/1" {
+			t.Error("the look drops the user's choice of sub-benchmarks")
 		}
 	}
 }

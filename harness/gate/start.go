@@ -54,7 +54,7 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 		}
 		if !b.Uncalibrated {
 			e.markDependent(ctx, c)
-		} else if b.Identical == nil && !scarce && !b.optional && e.affordable(b.Cost) {
+		} else if b.Identical == nil && !scarce && !b.optional && !b.unreached && e.affordable(b.Cost) {
 			if err := e.calibrate(ctx, b, reserve); err != nil {
 				return err
 			}

@@ -94,7 +94,9 @@ var builtIn = slices.Concat(variants.All, variants.SessionsOnly)
 
 // variantOf returns the index in builtIn of the variant that a benchmark runs, or -1.
 func variantOf(b gate.Benchmark) int {
-	return slices.IndexFunc(builtIn, func(v variants.Variant) bool { return strings.HasSuffix(b.Bench, "/variant="+v.Name) })
+	return slices.IndexFunc(builtIn, func(v variants.Variant) bool {
+		return strings.HasSuffix(b.Bench, "/variant="+v.Name)
+	})
 }
 
 // ofUnreleased reports whether a built-in benchmark runs an unreleased variant.

@@ -74,7 +74,7 @@ func (t *Tree) listings(ctx context.Context, affected map[string][2][]string, si
 		flags = append(flags, "-trimpath")
 	}
 	slices.Sort(flags)
-	cmd := t.goCommand(ctx, slices.Concat([]string{"list", "-export", "-test", "-buildvcs=false", "-v=false", "-x=false"},
+	cmd := t.goCommand(ctx, slices.Concat(strings.Fields("list -export -test -buildvcs=false -v=false -x=false"),
 		slices.Compact(flags), slices.Sorted(maps.Keys(affected)))...)
 	log, err := cmd.StderrPipe()
 	if err == nil {
