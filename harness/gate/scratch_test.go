@@ -422,6 +422,7 @@ func TestSame(t *testing.T) {
 	if len(e.Benchmarks) != 1 {
 		t.Errorf("%v; want the one that only the working tree has", e.Benchmarks)
 	}
+	matches(t, strings.Join(e.Notes, "\n"), "both sides use the working tree's ruler, so the changes there are not")
 }
 
 // TestStateSurvives: what an interrupted run has left is there still after one that
