@@ -129,12 +129,13 @@ cli/internal/predict       : internal/machine internal/machine/job internal/form
 cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/lifecycle
+cli/internal/scale         : core internal/horizon internal/lifecycle internal/stack
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
 cli/internal/render        : cli/internal/workloads core/coretest harness harness/* internal/format internal/oltp internal/parameter
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter
 cli/internal/instrument    : sim/*
-cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
+cli/internal/build         : cli/internal/instrument internal/gotool internal/parameter harness/gate/workloads sim/*
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
