@@ -17,7 +17,7 @@
 // A [core.Lagger] also gets the layer "Lag". Three of its checks may end in a warning, which a test
 // reports as the reason of a skip. A [core.Limiter] skips the checks that exceed its
 // limit. Each manager that has a method Close is closed. A [core.SessionsOnly] gets only the layer
-// "SessionsOnly", which is sequential; xbench check and xbench explore test its concurrency.
+// "SessionsOnly", which is sequential and may warn likewise; xbench check and xbench explore test its concurrency.
 // A [core.Sequencer] of either kind also gets the layer "Sequencer", and a [core.GuardLister] the layer "GuardLister".
 //
 // The suite cannot prove that every interleaving is correct. The stress layer sees only those that
@@ -239,6 +239,7 @@ func (r *recorder) Skipf(format string, args ...any) {
 type outcome struct {
 	failures []Failure
 	lacks    string
+	onlyLags bool
 }
 
 // record runs c in a goroutine of its own, so that Fatalf can end it, and turns
@@ -265,7 +266,7 @@ func record(name string, c check, newManager func() core.Manager) (found outcome
 		}
 		found.failures = append(found.failures, Failure{name, ops, text})
 	}
-	found.lacks = r.lacks
+	found.lacks, found.onlyLags = r.lacks, t != nil && t.onlyLags
 	return found
 }
 

@@ -20,6 +20,9 @@ func (t *trial) perform(c check) {
 		t.needOpen(perThread)
 	}
 	c.run(t)
+	if t.onlyLags = t.behind != ""; t.onlyLags {
+		t.Fatalf("%s", t.behind)
+	}
 }
 
 // keepsLimit reports whether c itself stays within the manager's limit of open transactions. The limit
@@ -46,9 +49,10 @@ func (t *trial) needOpen(n int) {
 	}
 }
 
-// needOneMore is needOpen for a transaction beside those that the trial has begun.
+// needOneMore is needOpen for a transaction beside those that the trial has begun. A manager with only sessions
+// cannot tell which are open, so its checks keep the limit themselves.
 func (t *trial) needOneMore() {
-	if len(t.has) < t.maxOpen {
+	if _, only := core.AsSessionsOnly(t.m); only || len(t.has) < t.maxOpen {
 		return
 	}
 	open := 0

@@ -2,6 +2,7 @@ package coretest
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,7 +14,7 @@ import (
 // skipped, not run or a warning.
 type Report struct {
 	Passed   int
-	Failures []Failure // the first failure of each failed check
+	Failures []Failure // the first failure of each failed check; a horizon that stays behind follows the others
 	Skipped  []Skip
 	NotRun   int  // checks not run because of an interruption or a blocked check
 	Blocked  bool // the last failure is a blocked call or a timeout, and that check's goroutines are still running
@@ -47,6 +48,7 @@ func Lacks(m core.Manager) (names []string) {
 // which a call and all goroutines of the manager are blocked. To see that, it uses the runtime's block profile.
 func Run(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {
 	r := new(Report)
+	var lags []Failure
 	have, layers := suiteFor(newManager)
 	for _, layer := range layers {
 		for _, c := range layer.checks {
@@ -56,14 +58,21 @@ func Run(ctx context.Context, newManager func() core.Manager, timeout time.Durat
 			case r.Blocked || ctx.Err() != nil:
 				r.NotRun++
 			default:
-				r.await(ctx, name, timeout, func() outcome { return record(name, c, newManager) })
+				check := func() outcome { return record(name, c, newManager) }
+				lags = append(lags, r.await(ctx, name, timeout, check)...)
 			}
 		}
 	}
+	at := len(r.Failures)
+	if r.Blocked {
+		at--
+	}
+	r.Failures = slices.Insert(r.Failures, at, lags...)
 	return r
 }
 
-func (r *Report) await(ctx context.Context, name string, timeout time.Duration, check func() outcome) {
+// await enters the outcome of a check. It returns the failure instead if that is only a lag.
+func (r *Report) await(ctx context.Context, name string, timeout time.Duration, check func() outcome) []Failure {
 	var found outcome
 	done := make(chan struct{})
 	go func() {
@@ -77,6 +86,8 @@ func (r *Report) await(ctx context.Context, name string, timeout time.Duration, 
 		r.Failures = append(r.Failures, Failure{Check: name, Text: blocked})
 	case ctx.Err() != nil:
 		r.NotRun++
+	case found.onlyLags:
+		return found.failures[:1]
 	case len(found.failures) > 0:
 		r.Failures = append(r.Failures, found.failures[0])
 	case strings.HasPrefix(found.lacks, warningPrefix):
@@ -86,4 +97,5 @@ func (r *Report) await(ctx context.Context, name string, timeout time.Duration, 
 	default:
 		r.Passed++
 	}
+	return nil
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"math/rand/v2"
 	"slices"
-	"time"
 
 	"xidlab/core"
 	"xidlab/internal/onerow"
@@ -64,6 +63,9 @@ type markTrial struct {
 	clients []*markClient
 	begun   []core.Xid
 	order   map[core.Xid]int // of the commits, from 1
+
+	stalls  []string // the calls beside which a lagging horizon has not advanced
+	further int      // the most commits that it needed afterwards
 }
 
 type markClient struct {
@@ -202,40 +204,13 @@ func (m *markTrial) askAll() {
 	}
 }
 
-// await runs transactions of a mix in the first session until the horizon passes a mark.
-func (m *markTrial) await(mark core.Xid, each mix) {
-	c, slept := m.clients[0], time.Duration(0)
-	for n := 0; m.horizon() <= mark; n++ {
-		if n >= core.MaxHorizonLag {
-			if slept += lagPoll; slept > lagGrace {
-				m.fail("the horizon has not passed the mark %s within core.MaxHorizonLag transactions that call only %s", name(mark), each)
-			}
-			time.Sleep(lagPoll)
-		}
-		guards := each == guardedCommits || each == readersOnly
-		if each != readersOnly {
-			m.begin(c)
-		}
-		if guards {
-			m.retain(c)
-		}
-		if each == abortsOnly {
-			m.rollback(c)
-		} else if each != readersOnly {
-			m.commit(c)
-		}
-		if guards {
-			m.release(c)
-		}
-	}
-}
-
 // end closes the sessions, which must free the horizon.
 func (m *markTrial) end() {
 	for _, c := range m.clients {
 		m.close(c)
 	}
 	if err := onerow.CheckIdle(m.manager); err != nil {
-		m.fail("%v", err)
+		m.failLater(err.Error())
 	}
+	m.warnOfStalls()
 }

@@ -35,6 +35,9 @@ type trial struct {
 	broken bool     // a thread has objected
 	passed core.Xid // the exact horizon, if the last one was wrong
 	lagged bool     // the last horizon may have been below the exact one
+
+	behind   string // see failLater
+	onlyLags bool   // the check has failed only because its horizon stays behind
 }
 
 func newTrial(r reporter, open func() core.Manager, short bool) *trial {
@@ -60,6 +63,13 @@ func (t *trial) say(format string, args ...any) {
 func (t *trial) fail(format string, args ...any) {
 	t.Helper()
 	t.Fatalf("%s: %s", strings.Join(t.excerpt(), "; "), fmt.Sprintf(format, args...))
+}
+
+// failLater takes note of a horizon that is too low. The check goes on, so that the lag hides no worse bug.
+func (t *trial) failLater(text string) {
+	if t.behind == "" {
+		t.behind = strings.Join(t.excerpt(), "; ") + ": " + text
+	}
 }
 
 // warn ends the check, which has then neither passed nor failed.

@@ -1,0 +1,82 @@
+package coretest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"xidlab/core"
+	"xidlab/core/timestamp"
+)
+
+// A retaining engine keeps the last revisions. One goroutine uses it.
+type retaining struct {
+	keeps, latest   uint64
+	declares, wrong bool // it has HorizonLags; it ignores its readers
+	readers         []uint64
+}
+
+func (e retaining) open() core.Manager { return core.SessionsOnly{Design: timestamp.Adapt(&e)} }
+
+func (e *retaining) HorizonLags() bool         { return e.declares }
+func (e *retaining) MaxOpen() int              { return 4 }
+func (e *retaining) Commit(apply func(uint64)) { e.latest++; apply(e.latest) }
+func (e *retaining) StartRead() uint64         { e.readers = append(e.readers, e.latest); return e.latest }
+
+func (e *retaining) EndRead(ts uint64) {
+	i := slices.Index(e.readers, ts)
+	e.readers = slices.Delete(e.readers, i, i+1)
+}
+
+func (e *retaining) Discardable() uint64 {
+	low := max(e.latest, e.keeps) - e.keeps
+	if len(e.readers) > 0 && !e.wrong {
+		return min(low, e.readers[0])
+	}
+	return low
+}
+
+func TestDeclaredLagOfAnEngineIsAWarning(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		engine           retaining
+		warning, failure string
+	}{
+		{retaining{keeps: 100_000, declares: true},
+			"only Retain and Release (further guarded commits until it catches up: 100000)", ""},
+		{retaining{keeps: mostFurther + 1, declares: true}, "", "nor after further commits"},
+		{retaining{keeps: 3}, "", "has not passed the mark"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			found := record("", check{run: func(t *trial) {
+				m := newMarkTrial(t, t.m, 1)
+				m.transact(m.clients[0])
+				m.await(m.rows.HighestMark(), readersOnly)
+				m.end()
+			}}, c.engine.open)
+			if !strings.HasSuffix(found.lacks, c.warning) || (len(found.failures) > 0) != (c.failure != "") ||
+				!strings.Contains(fmt.Sprint(found.failures), c.failure) {
+				t.Errorf("%+v: %+v", c.engine, found)
+			}
+		})
+	}
+}
+
+func TestEngineWithFewTransactionsPasses(t *testing.T) {
+	if r := Run(t.Context(), retaining{}.open, time.Hour); r.Passed != 4 || len(r.Failures) > 0 {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestSafetyBugComesBeforeLags(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		r := Run(t.Context(), retaining{keeps: 1000, wrong: true}.open, time.Hour)
+		if len(r.Failures) != 4 || !strings.Contains(r.Failures[0].Text, "too high") {
+			t.Errorf("%+v", r)
+		}
+	})
+}
