@@ -39,15 +39,31 @@ func (s *script) idleAfterThreads() bool {
 
 // checkCatchUp panics if a manager with only sessions has a horizon that stays behind. All sessions are closed.
 func (c *client) checkCatchUp() {
-	if !c.sessionsOnly || c.lags && !c.briefLag {
+	if !c.sessionsOnly || c.ignoresLag || c.lags && !c.briefLag {
 		return
 	}
+	c.checksLag = true
 	checkIdle(c.m, "in the end")
 	if f := sched.Sequential(func() { catchUp(c.m, core.MaxHorizonLag); sched.Settle() }); f != nil {
 		if f.Kind == sched.Panic || f.Kind == sched.Deadlock {
 			f.Text += "\nThe model checker was running a further transaction, to see the horizon catch up."
 		}
 		panic(f)
+	}
+	c.checksLag = false
+}
+
+// A lagIgnored is a manager whose horizon need not catch up. A search stops at its first violation, so it runs
+// again on such a manager if that violation is a lag.
+type lagIgnored struct{ core.SessionsOnly }
+
+// executionsAfterLag limits that second search.
+const executionsAfterLag = 2000
+
+func ignoringLag(open func() core.Manager) func() core.Manager {
+	return func() core.Manager {
+		only, _ := core.AsSessionsOnly(open())
+		return lagIgnored{only}
 	}
 }
 

@@ -34,6 +34,8 @@ type client struct {
 	started    bool // the setup of this execution has returned
 	concluding bool // its end has begun
 	briefLag   bool // see lagsBriefly
+	ignoresLag bool // see lagIgnored
+	checksLag  bool // a check of the lag is running, or has failed
 	idles      bool // the manager has only sessions, and the threads leave nothing open
 	unclosable bool // Close has blocked or panicked once
 
@@ -67,8 +69,9 @@ func newClient(s *script, open func() core.Manager) *client {
 		opened:    map[string]core.Session{},
 		setupNext: make([]core.Xid, len(s.setup)), endNext: make([]core.Xid, len(s.end)),
 	}
+	_, c.ignoresLag = m.(lagIgnored)
 	c.briefLag = c.sessionsOnly && c.lags && lagsBriefly(m)
-	c.idles = c.sessionsOnly && s.idleAfterThreads()
+	c.idles = c.sessionsOnly && !c.ignoresLag && s.idleAfterThreads()
 	first := 0
 	for _, steps := range s.threads {
 		from := first
@@ -116,7 +119,9 @@ func (c *client) finish() *sched.Failure {
 
 func (c *client) conclude() {
 	if c.idles { // a later call could repair a stale horizon
+		c.checksLag = true
 		checkIdle(c.m, "after the threads")
+		c.checksLag = false
 	}
 	c.concluding = true
 	c.sequence(c.script.end, c.end, c.endNext)

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -20,6 +21,10 @@ type Result struct {
 	Lacks []string
 
 	Violation *Violation // the first violation found, or nil
+
+	// SkipsCatchUp is set if the horizon may lag for longer than an execution can wait. The search then has not checked
+	// that it catches up, and may not have reached the code that moves it.
+	SkipsCatchUp bool
 }
 
 // A Violation is an execution that the contract does not allow.
@@ -30,6 +35,8 @@ type Violation struct {
 	Schedule   Schedule // the schedule of Program that reproduces the violation
 	Report     *Report  // the caller fills in Variant, Found, Seed and Replay
 	Cut        bool     // time ran out before Program and Schedule were fully minimised
+
+	ignoresLag bool // the second search has found it; see lagIgnored
 }
 
 // NotLinearizable is the kind of a violation in which no order of the operations
@@ -79,7 +86,14 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 	}
 	e := newExplorer(s, open)
 	found := e.search(ctx, cfg)
-	r.Stats, r.Histories = e.stats, e.histories
+	r.Stats, r.Histories, r.SkipsCatchUp = e.stats, e.histories, e.c.lags && !e.c.briefLag
+	if found != nil && e.c.checksLag {
+		again := newExplorer(s, ignoringLag(open))
+		cfg.MaxExecutions = min(cmp.Or(cfg.MaxExecutions, executionsAfterLag), executionsAfterLag)
+		if worse := again.search(ctx, cfg); worse != nil {
+			e, found = again, worse
+		}
+	}
 	switch {
 	case cfg.Suspend != nil: // a schedule alone does not repeat such an execution
 	case found != nil:
@@ -93,6 +107,7 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 	if found != nil {
 		p.Text = s.String()
 		r.Violation = &Violation{Kind: found.kind, Executions: r.Stats.Executions, Program: p, Schedule: found.schedule}
+		r.Violation.ignoresLag = e.c.ignoresLag
 	}
 	return r, nil
 }
@@ -106,6 +121,9 @@ func (v *Violation) Minimise(ctx context.Context, open func() core.Manager, cfg 
 		panic("explore: a program that was already searched is invalid: " + err.Error())
 	}
 	defer sched.Control()()
+	if v.ignoresLag {
+		open = ignoringLag(open)
+	}
 	seen, _ := examineNew(open) // the search has reported any error
 	m := minimiser{ctx: ctx, open: open, cfg: cfg, kind: v.Kind, maxOpen: seen.maxOpen}
 	s, v.Schedule = m.minimise(s, v.Schedule)
@@ -131,6 +149,9 @@ func Replay(open func() core.Manager, p Program, schedule Schedule) (*Report, er
 	}
 	if err := s.checkVisible(m); err != nil {
 		return nil, err
+	}
+	if m.sessionsOnly && replay(context.Background(), ignoringLag(open), p, s, schedule).Failure != "" {
+		open = ignoringLag(open)
 	}
 	r := replay(context.Background(), open, p, s, schedule)
 	if r.Failure != "" && r.Failure != ScheduleMismatch {

@@ -34,7 +34,8 @@ func either(plain generator, sessions func(seed uint64) []string) generator {
 // Families lists all of them.
 var Families = []Family{
 	{"generated-sequences", "a wrong answer after a long history of overlapping guards, pins and prunes", "(long random programs of one thread)", either(sequences, sessionSequences), false},
-	{"generated-pairs", "a wrong answer to any two operations", "(each start state; operation || operation)", either(pairs, sessionPairs), false},
+	{"generated-pairs", "a wrong answer to any two operations", "(each start state; operation || operation)",
+		afterThreeReaders(either(pairs, sessionPairs)), false},
 	{"generated-rounds", "a wrong answer to an operation that stalls during a write, a read and a vacuum", "(each start state; operation || writer reader vacuum)", either(rounds, sessionRounds), false},
 	{"generated-queues", "a waiter that its leader forgets, or a request that a full channel loses", "(four or five threads with like calls; bursts of one kind of transaction)", either(queues, sessionQueues), true},
 }

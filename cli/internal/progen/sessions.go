@@ -10,7 +10,7 @@ import (
 // This file has the families for a manager with only sessions. They are written as scripts. Each word of a script
 // is the name of a session, followed by one letter for each call:
 //
-//	B Begin    C Commit    A Rollback    R Retain    E Release    X Close    H Horizon
+//	B Begin    C Commit    A Rollback    R Retain    E Release    X Close    H Horizon    L GuardCSNs
 //	Q asks the session's guard about every transaction that its thread can name
 //
 // So the setup "cB" with the threads "cC" and "dRQ" becomes x1=c.Begin; c.Commit(x1) || g2=d.Retain Includes(g2,x1).
@@ -164,6 +164,8 @@ func (p *sessionScript) call(session string, call rune) (valid bool) {
 	switch {
 	case call == 'H':
 		p.calls = append(p.calls, "OldestRequired")
+	case call == 'L':
+		p.calls = append(p.calls, "GuardCSNs")
 	case s.closed:
 		return false
 	case call == 'B' && s.xid == "":

@@ -126,7 +126,7 @@ func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.C
 			o.Stats.Cut++
 			continue
 		}
-		o.Stats.Complete = o.Stats.Complete && r.Stats.Complete
+		o.Stats.Complete, o.SkipsCatchUp = o.Stats.Complete && r.Stats.Complete, r.SkipsCatchUp
 		addStats(&o.Stats, r.Stats)
 		if o.Violation = r.Violation; o.Violation != nil {
 			o.Violation.Executions = o.Stats.Executions

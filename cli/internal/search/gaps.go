@@ -74,5 +74,30 @@ func Gaps(e *evidence.Explore, jobs []Job, outcomes []*Outcome) (gaps []string) 
 	if lacking > 0 {
 		gaps = append(gaps, format.Plural(lacking, "program")+" with calls that the manager lacks")
 	}
-	return gaps
+	return append(gaps, skippedChecks(jobs, outcomes)...)
+}
+
+// skippedChecks names the checks that did not run at all, or not on some managers.
+func skippedChecks(jobs []Job, outcomes []*Outcome) (gaps []string) {
+	lagging, sessionsOnly, progress := map[string]bool{}, map[string]bool{}, false
+	for i, j := range jobs {
+		if o := outcomes[i]; o != nil && o.SkipsCatchUp {
+			lagging[j.subject()] = true
+		}
+		if j.SessionsOnly {
+			sessionsOnly[j.subject()] = true
+		}
+		progress = progress || j.Layer == layerProgress
+	}
+	names := func(set map[string]bool) string { return format.List(slices.Sorted(maps.Keys(set)), "and") }
+	if len(lagging) > 0 {
+		gaps = append(gaps, "that the lagging horizon of "+names(lagging)+" catches up, and any code that moves it "+
+			"only after many calls (make the lag 2 with a parameter, or in a file with the build tag sim)")
+	}
+	if !progress {
+		gaps = append(gaps, "progress beside a stalled thread (-progress)")
+	} else if len(sessionsOnly) > 0 {
+		gaps = append(gaps, "the progress of "+names(sessionsOnly)+" beside a stalled thread (it needs plain calls)")
+	}
+	return append(gaps, "starvation")
 }

@@ -60,6 +60,8 @@ type Outcome struct {
 	Late    bool            // the job's limit has ended it
 	LeftOut string          // programs of a family that exceed a limit of the model checker
 	Sizes   map[string]bool // see [sched.Sizes]
+
+	SkipsCatchUp bool // see [explore.Result]
 }
 
 // failed reports whether a search or a progress check has shown the manager wrong.
@@ -78,10 +80,14 @@ func (j *Job) open(list []variants.Variant) (open opener, off func(), err error)
 	for _, v := range list {
 		known = append(known, v.Name)
 	}
-	if err := workload.CheckName("variant", parameter.Base(j.Variant), known); err != nil {
+	name := j.Variant
+	if !slices.Contains(known, name) {
+		name = parameter.Base(name)
+	}
+	if err := workload.CheckName("variant", name, known); err != nil {
 		return nil, nil, fmt.Errorf("%w (-with PACKAGE adds your own)", err)
 	}
-	v := list[slices.Index(known, parameter.Base(j.Variant))]
+	v := list[slices.Index(known, name)]
 	if v.Name != j.Variant {
 		if v, err = variants.Find(j.Variant); err != nil {
 			return nil, nil, err

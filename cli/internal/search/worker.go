@@ -128,7 +128,7 @@ func search(ctx context.Context, open opener, p explore.Program, cfg sched.Confi
 	if err != nil {
 		return outcomeOf(err)
 	}
-	return Outcome{Config: cfg, Stats: r.Stats, Lacks: r.Lacks, Violation: r.Violation}
+	return Outcome{Config: cfg, Stats: r.Stats, Lacks: r.Lacks, Violation: r.Violation, SkipsCatchUp: r.SkipsCatchUp}
 }
 
 // deepen searches a large program: for a quarter of the time in the hope to
