@@ -1,0 +1,118 @@
+package scale
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"xidlab/core"
+	"xidlab/internal/horizon"
+)
+
+// A reader is a guard that checks its own answers by four rules:
+//
+//  1. A commit that returned before Retain was called is visible.
+//  2. A commit that was called after Retain returned is invisible.
+//  3. The answer for a row never changes. So no commit is visible before it has stamped its row.
+//  4. No horizon has passed an invisible row, and the vacuum's CSNs cover the guard.
+//
+// A writer counts its Commit before the call and after the return. A reader loads the returns before its Retain,
+// and the calls after it. A preemption can therefore only make a rule apply to fewer commits.
+type reader struct {
+	*session
+	snap                     core.Snapshot
+	lastReturned, lastCalled int64
+	answers                  []answer
+}
+
+type answer struct {
+	*version
+	visible bool
+}
+
+func (s *session) startRead() *reader {
+	r := &reader{session: s, lastReturned: s.returned.Load()}
+	s.acquire(&s.guards, leastGuards, func() {
+		var err error
+		r.snap, err = s.Retain()
+		must(err)
+	})
+	r.lastCalled = s.called.Load()
+	r.watch(s.committed(r.lastReturned).Load())
+	return r
+}
+
+// watch looks a row up now, and at each reread. v may be nil.
+func (r *reader) watch(v *version) {
+	if visible, ok := r.lookup(v); ok {
+		r.answers = append(r.answers, answer{v, visible})
+	}
+}
+
+func (r *reader) reread() {
+	for _, a := range r.answers {
+		if visible, ok := r.lookup(a.version); ok && visible != a.visible {
+			r.fail("a reader's answer for a row has changed; " +
+				"look for a commit that is published before it has been applied, or before an earlier one")
+		}
+	}
+}
+
+func (r *reader) endRead() {
+	r.reread()
+	r.lookup(r.committed(r.lastReturned + 1).Load()) // a wrong horizon passes this row first
+	r.guards.release(func() { must(r.Release()) })
+}
+
+// lookup reports false for ok if v is nil, or if there is no answer.
+func (r *reader) lookup(v *version) (visible, ok bool) {
+	if v == nil {
+		return false, false
+	}
+	v.latch.Lock()
+	defer v.latch.Unlock()
+	visible, err := r.snap.Lookup(v.mark)
+	called, returned := v.called.Load(), v.returned.Load() // after the lookup, so 0 also held during it
+	switch h := core.Xid(r.highestHorizon.Load()); {
+	case errors.Is(err, core.ErrTooOld) && r.horizon == nil: // the snapshot is not registered
+	case err != nil:
+		r.fail("a lookup through a live guard failed: " + err.Error())
+	case !visible && returned != 0 && returned <= r.lastReturned:
+		r.fail(fmt.Sprintf("a reader misses the commit of %d, which returned before the reader began", v.mark))
+	case visible && (called == 0 || called > r.lastCalled):
+		r.fail(fmt.Sprintf("a reader sees %d, whose commit was not called before the reader began", v.mark))
+	case !visible && v.mark < h:
+		r.fail(fmt.Sprintf("the horizon %d is above %d, which is invisible to an open reader; %s",
+			h, v.mark, horizon.TooHigh))
+	}
+	return visible, err == nil
+}
+
+// vacuum makes the calls by which a store decides what to remove.
+func (r *reader) vacuum() {
+	if r.horizon != nil {
+		r.highestHorizon.raise(int64(min(r.horizon(), core.MaxXid+1)))
+	}
+	_, _, _, _, csn := r.snap.Parts()
+	if q := core.SequencerOf(r.manager); q != nil && q.OldestCSN() > csn {
+		r.fail(fmt.Sprintf("OldestCSN is above an open reader's CSN %d; %s", csn, horizon.TooHigh))
+	}
+	if l := core.GuardListerOf(r.manager); l != nil {
+		if csns, from := l.GuardCSNs(); csn < from && !slices.Contains(csns, csn) {
+			r.fail(fmt.Sprintf("GuardCSNs lacks an open reader's CSN %d, so vacuum would remove its versions", csn))
+		}
+	}
+}
+
+// checkIdle runs after all sessions are closed.
+func (p *phase) checkIdle() {
+	mark := core.Xid(p.highestMark.Load())
+	if p.horizon == nil || core.HorizonLags(p.manager) || mark == core.None || p.found.Load() != nil {
+		return
+	}
+	if h := p.horizon(); h <= mark {
+		p.report(finding{kind: lagging, text: fmt.Sprintf(
+			"the horizon %d is not above the commit of %d, although all sessions are closed; %s",
+			h, mark, horizon.TooLow)})
+	}
+}

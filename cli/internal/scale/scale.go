@@ -1,0 +1,210 @@
+// Package scale checks a manager at the sizes at which the store ranks it. A recorded history of that size would take
+// too long to check, so each reader checks its own answers; see reader.
+//
+// The check has two phases, each on a new manager. In the first, many workers read and commit at once. In the second,
+// one reader stays open beside a single writer. Both use only sessions, and no transaction rolls back.
+package scale
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"xidlab/core"
+	"xidlab/internal/lifecycle"
+	"xidlab/internal/stack"
+)
+
+// A Config describes one check.
+type Config struct {
+	New      func() core.Manager
+	Workers  int           // at least 2; a manager's MaxOpen lowers it
+	Budget   time.Duration // each phase gets half
+	Commits  int           // if positive, each phase ends after so many commits, and Budget is ignored
+	Patience time.Duration // after this time without progress, the manager counts as blocked
+	Heap     func() int64  // returns the live heap in bytes
+}
+
+// A Result says how far the check went, and what it found.
+type Result struct {
+	Workers, Readers int // the most sessions and guards that were open at once
+	Age              int // the commits that the oldest reader has outlasted
+
+	Violation string // its first line has the cause; "" if there is none
+	Blocked   bool   // a call has panicked or not returned
+	Warning   string // why there were fewer workers, if the manager has a limit that it does not declare
+}
+
+// A manager may have fixed tables of these sizes, and cannot declare them. It may refuse a further session or guard.
+const leastSessions, leastGuards = 16, 100
+
+// Run returns early if ctx ends. The goroutines of a manager that blocks cannot be ended, and stay behind.
+func Run(ctx context.Context, cfg Config) (r Result) {
+	if limit := lifecycle.Ask(cfg.New, core.MaxOpen); limit > 1 {
+		cfg.Workers = min(cfg.Workers, limit)
+	}
+	p, found := perform(ctx, cfg, (*phase).manyWorkers)
+	for found.kind == noRoom {
+		r.Warning = cmp.Or(r.Warning, fmt.Sprintf("it has no room for %d workers (%s)", cfg.Workers, found.text))
+		cfg.Workers /= 2
+		p, found = perform(ctx, cfg, (*phase).manyWorkers)
+	}
+	r.Workers, r.Readers = int(p.sessions.peak.Load()), int(p.guards.peak.Load())
+	where := fmt.Sprintf("with %d workers", r.Workers)
+	if found.kind < unsafe && ctx.Err() == nil {
+		p, later := perform(ctx, cfg, (*phase).oldReader)
+		if r.Age = int(p.age.Load()); later.kind > found.kind {
+			found, where = later, fmt.Sprintf("after a reader was open for %d commits", r.Age)
+		}
+	}
+	if found.kind != nothing {
+		r.Violation, r.Blocked = where+": "+found.text+found.frames, found.kind == stuck
+	}
+	return r
+}
+
+// A finding ends a phase.
+type finding struct {
+	kind         kind
+	text, frames string
+}
+
+// The kinds are in the order of their severity.
+type kind int
+
+const (
+	nothing kind = iota
+	noRoom
+	lagging
+	unsafe
+	stuck
+)
+
+// A phase is what the sessions of one manager share.
+type phase struct {
+	Config
+	manager   core.Manager
+	horizon   func() core.Xid // nil if the manager has no guards
+	turn      *sync.Mutex     // of the writers; nil unless the manager allows only one
+	unlimited bool            // the conformance suite requires room for hundreds of its sessions and guards
+
+	called, returned atomic.Int64 // they count the calls of Commit
+	recent           [1024]atomic.Pointer[version]
+	highestHorizon   maximum
+	highestMark      maximum
+
+	sessions, guards gauge
+	age              atomic.Int64
+
+	stop  atomic.Bool
+	found atomic.Pointer[finding] // the first
+	end   context.CancelFunc      // ends the wait for the phase, since a panic may have left a lock held
+}
+
+// perform runs a phase on a new manager. The phase's goroutines descend from one that ends with it, so a later
+// [stack.Await] ignores those that a panic has left blocked.
+func perform(ctx context.Context, cfg Config, body func(*phase)) (*phase, finding) {
+	p := &phase{Config: cfg}
+	var wg sync.WaitGroup
+	wg.Go(func() { p.supervise(ctx, body) })
+	wg.Wait()
+	return p, *p.found.Load()
+}
+
+func (p *phase) supervise(ctx context.Context, body func(*phase)) {
+	ctx, p.end = context.WithCancel(ctx)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer p.catch()
+		p.open()
+		defer lifecycle.Close(p.manager)
+		if p.Commits == 0 {
+			defer time.AfterFunc(p.Budget/2, func() { p.stop.Store(true) }).Stop()
+		}
+		body(p)
+		p.checkIdle()
+	}()
+	var last int64
+	advances := func() bool {
+		before := last
+		last = p.returned.Load() + p.age.Load()
+		return last > before
+	}
+	if blocked := stack.Await(ctx, done, p.Patience, advances); blocked != "" {
+		p.report(finding{kind: stuck, text: blocked})
+	}
+	p.report(finding{}) // stops the workers after an interruption
+}
+
+func (p *phase) open() {
+	p.manager = p.New()
+	if only, ok := core.AsSessionsOnly(p.manager); ok {
+		p.horizon, p.unlimited = only.Design.Horizon, only.MaxOpen() == 0
+	} else if r, ok := p.manager.(core.Retainer); ok {
+		p.horizon = func() core.Xid { h, _ := r.OldestRequired(); return h }
+	}
+	if core.MaxOpen(p.manager) == 1 {
+		p.turn = new(sync.Mutex)
+	}
+}
+
+// over reports whether the phase ends after so many commits.
+func (p *phase) over(commits int64) bool {
+	return p.stop.Load() || p.Commits > 0 && commits >= int64(p.Commits)
+}
+
+func (p *phase) report(f finding) {
+	p.found.CompareAndSwap(nil, &f)
+	p.stop.Store(true)
+	p.end()
+}
+
+func (p *phase) fail(text string) { p.report(finding{kind: unsafe, text: text}) }
+
+// catch is deferred by each goroutine.
+func (p *phase) catch() {
+	if cause := recover(); cause != nil {
+		p.report(finding{stuck, fmt.Sprint("panic: ", cause), stack.Current().Own().Lines()})
+	}
+}
+
+// A maximum is the highest of some numbers.
+type maximum struct{ atomic.Int64 }
+
+func (m *maximum) raise(n int64) {
+	for old := m.Load(); old < n && !m.CompareAndSwap(old, n); {
+		old = m.Load()
+	}
+}
+
+// A gauge counts the sessions or the guards. The number that the manager holds lies between held and asked.
+type gauge struct {
+	asked, held     atomic.Int64
+	mostAsked, peak maximum
+}
+
+// acquire makes a call that takes an entry of one of the manager's tables, which must have so much room.
+func (p *phase) acquire(g *gauge, room int64, call func()) {
+	g.mostAsked.raise(g.asked.Add(1))
+	defer func() {
+		if p.unlimited || g.mostAsked.Load() <= room {
+			return
+		}
+		if cause := recover(); cause != nil {
+			p.report(finding{kind: noRoom, text: fmt.Sprint(cause)})
+			panic(cause)
+		}
+	}()
+	call()
+	g.peak.raise(g.held.Add(1))
+}
+
+func (g *gauge) release(call func()) {
+	g.held.Add(-1)
+	call()
+	g.asked.Add(-1)
+}
