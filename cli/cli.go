@@ -15,7 +15,7 @@ import (
 
 // Main runs the xbench command line in os.Args on the given variants and exits
 // the process. Each variant needs a New function and a unique name made of
-// letters, digits, '-', '_' and '.'.
+// letters, digits, '-', '_' and '.'. Parameters may follow, as in "mine/slots=16".
 //
 // The explore and mutants commands start the executable again, without arguments, as worker
 // processes. In those processes too, the program must call Main with the same variants, and must

@@ -24,7 +24,7 @@ func (d *drawing) sweep() (charts []*Chart) {
 		drawn = append(drawn, w.Key)
 		name := "sweep-" + fileName(w.Key)
 		charts = append(charts, d.sweepRates(w.Key, name)...)
-		if w.Key != "ops" {
+		if w.Key != "ops" || w.OfVariant {
 			charts = append(charts, d.sweepSpeedups(w.Key, name, w.Key, "throughput ratio")...)
 		}
 	}
@@ -172,7 +172,7 @@ func sweepTitle(w scorecard.Sweep, all []scorecard.Sweep) string {
 		}
 	}
 	threads := format.Plural(w.Row.Threads, "thread")
-	if w.Key == workers {
+	if w.Key == workers && !w.OfVariant {
 		threads = ""
 	} else if onStore(w) {
 		threads = format.Plural(w.Row.Threads, "worker")

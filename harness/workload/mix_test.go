@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/format"
 	"xidlab/internal/test/spectest"
 	"xidlab/internal/test/testsize"
 )
@@ -408,8 +409,8 @@ func TestEditDistance(t *testing.T) {
 		{"", "", 0}, {"", "abc", 3}, {"abc", "", 3}, {"epoch", "epoch", 0}, {"epoch", "epohc", 1},
 		{"epoch", "poch", 1}, {"epoch", "eppoch", 1}, {"epoch", "epach", 1}, {"kitten", "sitting", 3}, {"abcd", "badc", 2},
 	} {
-		if got := editDistance(c.a, c.b); got != c.want {
-			t.Errorf("editDistance(%q, %q) = %d, want %d", c.a, c.b, got, c.want)
+		if got := format.EditDistance(c.a, c.b); got != c.want {
+			t.Errorf("EditDistance(%q, %q) = %d, want %d", c.a, c.b, got, c.want)
 		}
 	}
 }

@@ -23,8 +23,8 @@ type Load struct {
 	preset
 	named            parameter.Values // the parameters in its name
 	rows             int
-	length           int // operations in a transaction
-	updates, aborts  int // in per cent
+	length           int     // operations in a transaction
+	updates, aborts  float64 // in per cent
 	zipf             float64
 	workers, readers int
 	flush, hold      time.Duration
@@ -51,7 +51,7 @@ func (f preset) with(named parameter.Values) *Load {
 	named["rows"] = p["rows"]
 	l := &Load{
 		preset: f, named: named, rows: int(p["rows"]), length: int(p["ops"]),
-		updates: 100 - int(p["reads"]), aborts: int(p["aborts"]), zipf: p["skew"],
+		updates: 100 - p["reads"], aborts: p["aborts"], zipf: p["skew"],
 		workers: int(p["workers"]), readers: int(p["readers"]), flush: time.Duration(p["flush"]),
 		hold: time.Duration(p["hold"]), scan: p["scan"] != 0,
 	}
@@ -91,7 +91,7 @@ func (l *Load) Summary() string {
 	if l.zipf == 0 {
 		rows = "uniform"
 	}
-	return fmt.Sprintf("%s on %s rows of a store, %d %% of them updates",
+	return fmt.Sprintf("%s on %s rows of a store, %.10g %% of them updates",
 		format.Plural(l.length, "operation"), rows, l.updates)
 }
 
@@ -106,6 +106,9 @@ func (l *Load) FixedWorkers() int { return l.workers }
 
 // Hold tells package harness for how long one reader should stay open, or 0. The reader lasts as long as a run.
 func (l *Load) Hold() time.Duration { return l.hold }
+
+// Flush returns how long a writer waits before its commit.
+func (l *Load) Flush() time.Duration { return l.flush }
 
 func (l *Load) tables(workers int) []table {
 	if !l.deposits {
@@ -126,7 +129,7 @@ func (l *Load) draw() []operation {
 	ops := make([]operation, 4*l.rows)
 	for i := range ops {
 		switch ops[i].row = row(); {
-		case l.updates < 100 && rng.IntN(100) >= l.updates:
+		case l.updates < 100 && !chance(rng, l.updates):
 		case l.deposits:
 			ops[i].delta = 1 + rng.Int32N(5000) // positive, so lost updates cannot cancel
 		default:
@@ -134,4 +137,10 @@ func (l *Load) draw() []operation {
 		}
 	}
 	return ops
+}
+
+// chance draws a second number only for the fraction of a per cent, so whole percentages keep their operations.
+func chance(rng *rand.Rand, percent float64) bool {
+	rest := percent - float64(rng.IntN(100))
+	return rest >= 1 || rest > 0 && rng.Float64() < rest
 }

@@ -3,6 +3,7 @@ package oltp
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"xidlab/internal/parameter"
@@ -28,13 +29,26 @@ var families = []preset{
 	{family: "tpc-b", ops: 1, deposits: true},
 }
 
+// readOnly runs only when a user names it, and so does not decide the ranking of a default run.
+var readOnly = preset{family: "ycsb-c", ops: 4, reads: 100, skew: 0.99}
+
+var presets = slices.Insert(slices.Clone(families), 2, readOnly)
+
+// absent says why the store lacks the other workloads of YCSB, and what is nearest.
+var absent = map[string]string{
+	"ycsb-d": "reads the latest inserts, but the store's workloads insert no rows: the nearest mix is ycsb-b",
+	"ycsb-e": "scans short ranges, but the store's workloads read single rows: the nearest mix is ycsb-b/ops=50",
+	"ycsb-f": "has half read-modify-writes, and every update in the store is one: use ycsb-a",
+}
+
 // Parameters returns those that the workload takes. A default of 0 workers leaves their number to the harness.
 func (f preset) Parameters() []parameter.Spec {
 	return []parameter.Spec{
 		{Key: "rows", Min: MinRows, Max: MaxRows, Default: DefaultRows, About: "rows in the table"},
 		{Key: "ops", Min: 1, Max: 1024, Default: f.ops, About: "operations per transaction"},
-		{Key: "reads", Max: 100, Default: f.reads, About: "% reads among the operations", Percent: true},
-		{Key: "aborts", Max: 99, About: "% rolled back by the client", Percent: true},
+		{Key: "reads", Kind: parameter.Real, Max: 100, Default: f.reads, Percent: true,
+			About: "% reads among the operations"},
+		{Key: "aborts", Kind: parameter.Real, Max: 99, About: "% rolled back by the client", Percent: true},
 		{Key: "skew", Kind: parameter.Real, Max: 2, Default: f.skew, About: "Zipf exponent", Note: "; 0 is uniform"},
 		{Key: "workers", Min: 1, Max: 1024, About: "workers", Note: "; each has a connection"},
 		{Key: "readers", Max: 256, About: "long readers"},
@@ -46,10 +60,18 @@ func (f preset) Parameters() []parameter.Spec {
 	}
 }
 
-// All returns the workloads for a table size between MinRows and MaxRows.
+// All returns the workloads of a default run for a table size between MinRows and MaxRows.
 func All(rows int) (loads []*Load) {
 	for _, f := range families {
 		loads = append(loads, f.with(parameter.Values{"rows": float64(rows)}))
+	}
+	return loads
+}
+
+// Presets returns each workload that [Find] knows, with its defaults.
+func Presets() (loads []*Load) {
+	for _, f := range presets {
+		loads = append(loads, f.with(parameter.Values{}))
 	}
 	return loads
 }
@@ -59,7 +81,7 @@ const GateRows, GateWorkers = 10_000, 256
 
 // Gated returns the workloads that the gate has as benchmarks.
 func Gated() (loads []*Load) {
-	for _, f := range families {
+	for _, f := range presets {
 		for _, rows := range []float64{GateRows, DefaultRows} {
 			loads = append(loads, f.with(parameter.Values{"rows": rows}),
 				f.with(parameter.Values{"rows": rows, "workers": GateWorkers}))
@@ -68,7 +90,7 @@ func Gated() (loads []*Load) {
 	return loads
 }
 
-// Families returns the names of the workloads without their parameters.
+// Families returns the names of the workloads of [All] without their parameters.
 func Families() (names []string) {
 	for _, f := range families {
 		names = append(names, f.family)
@@ -79,16 +101,19 @@ func Families() (names []string) {
 // Find returns the workload with a name such as "tpc-b" or "ycsb-a/reads=80/ops=10". It returns
 // nil and no error if the name belongs to none of the families.
 func Find(name string) (*Load, error) {
-	i := slices.Index(Families(), parameter.Base(name))
+	if why := absent[strings.ToLower(parameter.Base(name))]; why != "" {
+		return nil, fmt.Errorf("workload %q %s", name, why)
+	}
+	i := slices.IndexFunc(presets, func(f preset) bool { return f.family == parameter.Base(name) })
 	if i < 0 {
 		return nil, nil
 	}
-	given, err := parameter.Parse(name, families[i].Parameters())
+	given, err := parameter.Parse(name, presets[i].Parameters())
 	if err != nil {
 		return nil, fmt.Errorf("workload %w", err)
 	}
 	if given["scan"] != 0 && given["hold"] == 0 {
 		return nil, fmt.Errorf("workload %q: scan needs a reader that stays open; add a time such as /hold=3s", name)
 	}
-	return families[i].with(given), nil
+	return presets[i].with(given), nil
 }

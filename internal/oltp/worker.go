@@ -25,8 +25,8 @@ type worker struct {
 	index int
 	ops   []operation
 	at    int
-	yield bool // after the next operation
-	owed  int  // grows by the per cent of aborts; the client rolls back when it reaches 100
+	yield bool    // after the next operation
+	owed  float64 // grows by the per cent of aborts; the client rolls back when it reaches 100
 
 	uncounted int64 // steps that run.steps lacks
 

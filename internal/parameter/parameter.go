@@ -45,11 +45,15 @@ func Parse(name string, specs []Spec) (Values, error) {
 	parts, values := strings.Split(name, "/"), Values{}
 	for _, part := range parts[1:] {
 		key, text, _ := strings.Cut(part, "=")
+		key = strings.ToLower(key)
 		i := slices.IndexFunc(specs, func(s Spec) bool { return s.Key == key })
 		cause := fmt.Sprintf("unknown parameter %q", key)
 		if _, twice := values[key]; twice {
 			cause = key + " is given twice"
 		} else if i >= 0 {
+			if specs[i].Percent {
+				text = strings.TrimSuffix(text, "%")
+			}
 			x, ok := specs[i].Kind.parse(text)
 			if ok && specs[i].Min <= x && x <= specs[i].Max {
 				values[key] = math.Abs(x) // "-0" is 0
@@ -139,7 +143,7 @@ func Complete(name string, specs []Spec) string {
 }
 
 func (k Kind) parse(text string) (x float64, ok bool) {
-	switch k {
+	switch text = strings.ToLower(text); k {
 	case Bool:
 		i := slices.Index([]string{"false", "true"}, text)
 		return float64(i), i >= 0
@@ -150,9 +154,16 @@ func (k Kind) parse(text string) (x float64, ok bool) {
 		x, err := strconv.ParseFloat(text, 64)
 		return x, err == nil && math.Abs(x) < 1e15
 	}
-	n, err := strconv.Atoi(text)
-	return float64(n), err == nil && (k == Integer || bits.OnesCount(uint(n)) == 1)
+	if digits, kilo := strings.CutSuffix(text, "k"); kilo && k == PowerOfTwo {
+		x, ok = Real.parse(digits)
+		x *= 1024
+	} else {
+		x, ok = Real.parse(suffixes.Replace(text))
+	}
+	return x, ok && x == math.Trunc(x) && (k == Integer || x > 0 && bits.OnesCount64(uint64(x)) == 1)
 }
+
+var suffixes = strings.NewReplacer("k", "e3", "m", "e6", "_", "")
 
 // Format writes a value as it is typed.
 func (k Kind) Format(x float64) string {

@@ -15,7 +15,8 @@ func TestEqualValuesGiveEqualNames(t *testing.T) {
 	for name, want := range map[string]string{
 		"a": "a", "a/on=false/n=007": "a/n=7/on=false", "a/skew=.50": "a/skew=0.5", "a/skew=-0": "a/skew=0",
 		"a/wait=0.1ms": "a/wait=100us", "a/wait=100µs": "a/wait=100us", "a/wait=0s": "a/wait=0",
-		"a/size=64": "a/size=64",
+		"a/size=64": "a/size=64", "a/N=0.05K/Wait=1MS/ON=False": "a/n=50/wait=1ms/on=false", "a/n=1_0": "a/n=10",
+		"a/size=0.0625k": "a/size=64", "a/n=0.0001M": "a/n=100",
 	} {
 		if values, err := Parse(name, specs); err != nil || values.Name("a", specs) != want {
 			t.Errorf("%s: %v, %v; want %s", name, values, err, want)
@@ -30,8 +31,8 @@ func TestErrorsListTheValidParameters(t *testing.T) {
 	const valid = "a takes n=N (from 0 to 100), size=N (a power of two from 1 to 64), skew=N (from 0 to 2), " +
 		"wait=N (from 0 to 10ms) and on=true or false"
 	for _, bad := range []string{
-		"", "n", "n=", "n=-1", "n=101", "n=0.5", "n=1/n=1", "N=1", "size=0", "size=6", "skew=NaN", "wait=5", "wait=1s",
-		"on=1", "n=1\n",
+		"", "n", "n=", "n=-1", "n=101", "n=0.5", "n=1/n=1", "N=1/n=1", "size=0", "size=6", "skew=NaN",
+		"wait=5", "wait=1s", "on=1", "n=5%", "n=1k", "n=1ms", "size=-2", "n=1\n",
 	} {
 		_, err := Parse("a/"+bad, specs)
 		if err == nil || !strings.HasSuffix(err.Error(), valid) || strings.Contains(err.Error(), "\n") {

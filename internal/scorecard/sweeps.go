@@ -98,6 +98,9 @@ func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
 		all := points(r, b, m.Baseline, cases)
 		for _, key := range keys {
 			conditions, value := parameter.Cut(name, key)
+			if ofVariant { // the workload may have a parameter with the same key
+				conditions = name
+			}
 			i := slices.IndexFunc(list, func(w Sweep) bool { return w.Key == key && w.Conditions == conditions })
 			if i < 0 {
 				w := Sweep{Key: key, OfVariant: ofVariant, Row: b.Row, Baseline: m.Baseline, Conditions: conditions}
@@ -108,6 +111,10 @@ func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
 					specs = VariantSpecs(r, p.Variant)
 					p.Line, _ = parameter.Cut(p.Variant, key)
 					_, p.Value = parameter.Cut(parameter.Complete(p.Variant, specs), key)
+					sets := func(v string) bool { line, x := parameter.Cut(v, key); return line == p.Line && x != "" }
+					if p.Value == "" && slices.ContainsFunc(r.Variants(), sets) { // a user's default is not known
+						p.Value = "default"
+					}
 				}
 				list[i].add(p, b.Entries[p.Variant].Row, specs)
 			}

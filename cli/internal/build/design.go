@@ -10,6 +10,8 @@ import (
 	"path"
 	"path/filepath"
 
+	"xidlab/internal/parameter"
+
 	"golang.org/x/mod/module"
 	"golang.org/x/tools/go/packages"
 )
@@ -21,6 +23,9 @@ type Design struct {
 
 	SessionsOnly bool // its New returns a core.SessionManager or a timestamp.Engine; set by Verify
 	timestamps   bool // it returns the latter
+
+	options  options            // set by Verify
+	settings []parameter.Values // see Tune
 
 	// These fields are filled in from the output of go list.
 	Name, ImportPath, Dir string
@@ -74,8 +79,9 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 	if constructor == nil {
 		return fmt.Errorf("package %s has no New: %s", d.Name, newHint)
 	}
+	d.options = optionsOf(constructor)
 	manager := meantInterface(constructor.Type(), byPath["xidlab/core"].Types.Scope())
-	if d.timestamps = checkNew(constructor.Type(), manager) != nil && meansEngine(constructor.Type()); d.timestamps {
+	if d.timestamps = checkNew(constructor, manager) != nil && meansEngine(constructor.Type()); d.timestamps {
 		adapter, err := packages.Load(cfg, adapterPackage)
 		if err != nil || len(adapter[0].Errors) > 0 {
 			return cmp.Or(err, errors.New("the module's version of xidlab lacks "+adapterPackage+": require a newer one"))
@@ -83,7 +89,7 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 		manager = adapter[0].Types.Scope().Lookup("Engine")
 	}
 	d.SessionsOnly = manager.Name() != "Manager"
-	if err := checkNew(constructor.Type(), manager); err != nil {
+	if err := checkNew(constructor, manager); err != nil {
 		at := own.Fset.Position(constructor.Pos())
 		return fmt.Errorf("%s:%d: %w", filepath.Base(at.Filename), at.Line, err)
 	}
@@ -119,12 +125,15 @@ func returnsError(f *types.Signature) bool {
 	return f.Results().Len() == 2 && types.Identical(f.Results().At(1).Type(), types.Universe.Lookup("error").Type())
 }
 
-func checkNew(constructor types.Type, named types.Object) error {
+func checkNew(constructor, named types.Object) error {
 	manager := named.Type().Underlying().(*types.Interface)
 	text := func(t types.Type) string { return types.TypeString(t, (*types.Package).Name) }
-	f, ok := constructor.(*types.Signature)
-	if !ok || f.TypeParams().Len() > 0 || f.Results().Len() != 1 && !returnsError(f) || f.Params().Len() > 1 || f.Params().Len() == 1 && !f.Variadic() {
-		return fmt.Errorf("the type of New is %s, but xbench calls it without arguments and expects a manager, or a manager and an error: change it, or wrap it in another package", text(constructor))
+	f, ok := constructor.Type().(*types.Signature)
+	if !ok || f.TypeParams().Len() > 0 || f.Results().Len() != 1 && !returnsError(f) || f.Params().Len() > 1 ||
+		f.Params().Len() == 1 && !f.Variadic() && !optionsOf(constructor).required() {
+		return fmt.Errorf("the type of New is %s, but xbench calls it without arguments, or with an exported struct "+
+			"of its package, and expects a manager, or a manager and an error: change it, or wrap it in another package",
+			text(constructor.Type()))
 	}
 	result := f.Results().At(0).Type()
 	missing, mistyped := types.MissingMethod(result, manager, true)

@@ -10,6 +10,7 @@ import (
 
 	"xidlab/cli/internal/instrument"
 	"xidlab/internal/gotool"
+	"xidlab/internal/parameter"
 )
 
 // Program builds an xbench that has the built-in variants followed by the designs, and returns the
@@ -104,8 +105,12 @@ func mainSource(library string, hasSessionsOnly bool, designs []Design, unchecke
 		opener := fmt.Sprint("xbenchOpened", i)
 		fmt.Fprintf(&imports, "\tp%d %q\n", i, d.ImportPath)
 		fmt.Fprintln(&openers, d.opened(opener, "core"))
-		fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, Uninstrumented: %q, New: func() core.Manager { return %s(p%d.New()) }},\n",
-			d.Variant, d.summary(), d.Source, strings.Join(unchecked[d.ImportPath], ", "), opener, i)
+		for _, values := range append([]parameter.Values{nil}, d.settings...) {
+			fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, Uninstrumented: %q, "+
+				"New: func() core.Manager { return %s(p%d.New(%s)) }},\n",
+				values.Name(d.Variant, d.options.specs), d.summary(), d.Source,
+				strings.Join(unchecked[d.ImportPath], ", "), opener, i, d.options.argument(fmt.Sprint("p", i), values))
+		}
 	}
 	imports.WriteString(adapterImport(designs...))
 	builtIn := "variants.All"
@@ -135,19 +140,24 @@ func main() {
 // opened returns the source of a function that takes the results of either form of New. The gate
 // compiles one file into both sides, whose forms may differ.
 func (d Design) opened(name, core string) string {
-	parameter, result := core+".Manager", "m"
-	switch {
-	case d.timestamps:
-		parameter, result = "xbenchTimestamp.Engine", core+".SessionsOnly{Design: xbenchTimestamp.Adapt(m)}"
-	case d.SessionsOnly:
-		parameter, result = core+".SessionManager", core+".SessionsOnly{Design: m}"
-	}
+	parameter, result := d.conversion(core)
 	return fmt.Sprintf(`func %s(m %s, failure ...error) %s.Manager {
 	if len(failure) > 0 && failure[0] != nil {
 		panic(failure[0])
 	}
 	return %s
 }`, name, parameter, core, result)
+}
+
+// conversion returns the interface of New's result m, and the expression that makes m a manager.
+func (d Design) conversion(core string) (from, manager string) {
+	switch {
+	case d.timestamps:
+		return "xbenchTimestamp.Engine", core + ".SessionsOnly{Design: xbenchTimestamp.Adapt(m)}"
+	case d.SessionsOnly:
+		return core + ".SessionManager", core + ".SessionsOnly{Design: m}"
+	}
+	return core + ".Manager", "m"
 }
 
 // adapterImport returns the line that imports the adapter, if one of the designs needs it.
@@ -158,15 +168,25 @@ func adapterImport(designs ...Design) string {
 	return fmt.Sprintf("\txbenchTimestamp %q\n", adapterPackage)
 }
 
-// summary is the import path and the first sentence of the package comment.
+// summary is the import path, the first sentence of the package comment, and the parameters.
 func (d Design) summary() string {
 	doc := strings.TrimSuffix(strings.TrimPrefix(d.Doc, "Package "+d.Name+" "), ".")
-	return strings.TrimSpace(d.ImportPath + " " + doc)
+	text := strings.TrimSpace(d.ImportPath + " " + doc)
+	if len(d.options.fields) > 0 {
+		text += " (parameters: " + strings.ToLower(strings.Join(d.options.fields, ", ")) + ")"
+	}
+	return text
 }
 
 // Benchmarks returns the source of a test file that belongs in the design's package and runs the
 // gate's workloads on the design.
 func (d Design) Benchmarks() []byte {
+	imports, constructor, helpers := adapterImport(d), "New", d.opened("xbenchOpened", "xbenchCore")
+	if d.options.required() {
+		result, _ := d.conversion("xbenchCore")
+		imports += "\txbenchReflect \"reflect\"\n"
+		constructor, helpers = "xbenchNew", helpers+fmt.Sprintf(anyNew, result)
+	}
 	return fmt.Appendf(nil, `package %s
 
 import (
@@ -177,9 +197,9 @@ import (
 %s)
 
 func BenchmarkWorkload(b *xbenchTesting.B) {
-	xbenchWorkloads.Benchmark(b, xbenchWorkloads.Variant{Name: %q, New: func() xbenchCore.Manager { return xbenchOpened(New()) }})
+	xbenchWorkloads.Benchmark(b, xbenchWorkloads.Variant{Name: %q, New: func() xbenchCore.Manager { return xbenchOpened(%s()) }})
 }
 
 %s
-`, d.Name, adapterImport(d), d.Variant, d.opened("xbenchOpened", "xbenchCore"))
+`, d.Name, imports, d.Variant, constructor, helpers)
 }

@@ -96,7 +96,13 @@ func interrupted(t *testing.T, args ...string) (stdout, stderr string) {
 // that contains want.
 func refuses(t *testing.T, code int, want string, args ...string) {
 	t.Helper()
-	got, out, log := command(t, args...)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	inv := testInvocation(nil, nil)
+	if code == exit.Usage { // a command line that is accepted after all must not run for minutes
+		inv.Stress = commandtest.System(func(context.Context) { cancel() }).Stress
+	}
+	got, out, log := inv.capture(ctx, args...)
 	if got != code || out != "" || strings.Count(log, "\n") != 1 || !strings.Contains(log, want) {
 		t.Errorf("%q: exit code %d, output %q, log %q; want %d and one line with %q", args, got, out, log, code, want)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/workloads"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
@@ -77,13 +78,15 @@ func TestBadParameters(t *testing.T) {
 		"sharded/shards=3": "sharded takes shards=N (a power of two from 1 to 1024)",
 		"epoch/shards=4":   "epoch takes block=N (",
 		"rwmutex/x=1":      "rwmutex takes no parameters", "shardde/shards=4": `did you mean "sharded"`,
-		"sharded/shards=4,64": "repeat the name", "/shards=4": "unknown variant",
+		"sharded/shards=4,63": "must be a power of two", "/shards=4": "unknown variant",
 	} {
 		refuses(t, exit.Usage, want, brief(t.TempDir(), "-variant", name)...)
 		refuses(t, exit.Usage, want, "check", "-variant", name)
 	}
 	for name, want := range map[string]string{
-		"ycsb-a/reads=101": "reads=N (from 0 to 100)", "tpc-b/flush=1ms,2ms": "repeat the name",
+		"ycsb-a/reads=101": "reads=N (from 0 to 100)", "tpc-b/flush=1ms,2s": "flush is out of range",
+		"ycsb-a/reads=0.8": "write reads=80% or reads=0.8%", "ycsb-a/rows=10,000": "a comma separates values",
+		"ycsb-d": "the nearest mix is ycsb-b", "YCSB-E": "scans short ranges", "ycsb-f/ops=1": "use ycsb-a",
 		"ssi/keys=hot": "choose ssi/keys=uniform, ", "ycsb/reads=1": `did you mean "ycsb-a"`,
 	} {
 		refuses(t, exit.Usage, want, brief(t.TempDir(), "-workload", name)...)
@@ -96,7 +99,21 @@ func TestBadParameters(t *testing.T) {
 	}
 	out, _ := succeed(t, "list")
 	contains(t, strings.Join(strings.Fields(out), " "), "epoch/block default 64 a power of two from 1 to 4096",
-		"reads default 50, 95 and 0")
+		"reads default 50, 95, 100 and 0")
+}
+
+func TestWorkloadsAsPeopleTypeThem(t *testing.T) {
+	loads, err := base.ChosenLoads(workloads.Run,
+		"YCSB-C/Rows=1M,ycsb-a/reads=80%,99.5/rows=2k,Txn-Snapshot/ACTIVE=1k,2,SSI/Keys=Uniform", "", base.PaceMax)
+	var names []string
+	for _, l := range loads {
+		names = append(names, l.Name())
+	}
+	const want = "ycsb-c/rows=1000000 ycsb-a/rows=2000/reads=80 ycsb-a/rows=2000/reads=99.5 " +
+		"txn-snapshot/active=1000 txn-snapshot/active=2 ssi/keys=uniform"
+	if strings.Join(names, " ") != want {
+		t.Errorf("%q, %v", names, err)
+	}
 }
 
 func TestStoredNameNeedNotHaveValidParameters(t *testing.T) {

@@ -78,7 +78,8 @@ func TestReleasedResult(t *testing.T) {
 
 func TestLengthRefusals(t *testing.T) {
 	for list, want := range map[string]string{
-		"ycsb-a/ops=1,4": "repeat the name for each value", "txn/ops=10": "only ycsb-a, ycsb-b and tpc-b take", "ycsb-a/ops=0": "from 1 to 1024",
+		"ycsb-a/ops=1,4k": "ops is out of range", "txn/ops=10": "only ycsb-a, ycsb-b, ycsb-c and tpc-b take",
+		"ycsb-a/ops=0": "from 1 to 1024",
 	} {
 		refuses(t, exit.Usage, want, "run", "-workload", list)
 	}

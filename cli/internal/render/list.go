@@ -45,8 +45,9 @@ func Parameters(out io.Writer, variants []string, procs int) error {
 			heading = ""
 		}
 	}
-	fmt.Fprintf(w, "\nPARAMETERS OF %s, as in -workload ycsb-a/reads=80/skew=0.5\n", format.List(oltp.Families(), "and"))
-	loads := oltp.All(oltp.DefaultRows)
+	fmt.Fprintf(w, "\nPARAMETERS OF %s, as in -workload ycsb-a/reads=80/skew=0.5\n",
+		format.List(workloads.StoreNames(), "and"))
+	loads := oltp.Presets()
 	for i, s := range loads[0].Parameters() {
 		var defaults []string
 		for _, l := range loads {

@@ -50,10 +50,15 @@ func records(r *result.Run) []record {
 	violations := scorecard.Violations(r)
 	for i := range list {
 		c := &list[i]
-		c.params = parameters(c.variant, scorecard.VariantSpecs(r, c.variant), c.params)
 		row := cmp.Or(c.row, &result.Row{Workload: parameter.Base(c.workload)})
 		c.params, c.workload = parameters(c.workload, scorecard.WorkloadSpecs(row), c.params), row.Workload
 		delete(c.params, "workers") // the column threads has them
+		for key, value := range parameters(c.variant, scorecard.VariantSpecs(r, c.variant), nil) {
+			if r.Designs.Of(c.variant).Source != "" { // a user's key may be that of another column
+				key = "variant_" + key
+			}
+			c.params[key] = value
+		}
 		wrong := slices.ContainsFunc(violations, func(v scorecard.Violation) bool { return v.Variant == c.variant })
 		c.noteIf(wrong, "the variant violated the contract")
 		c.noteIf(r.Partial && !r.Concluded, "partial run")

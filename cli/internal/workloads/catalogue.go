@@ -91,7 +91,7 @@ func All() (all []Entry) {
 	all = append(all, Entry{Name: BuiltinTrace, Kind: result.KindTrace, Group: defaults,
 		Summary: "replay of a PostgreSQL log: pgbench at several isolation levels, " +
 			"with savepoints and a long-running reader"})
-	all = add(all, store, oltp.All(oltp.DefaultRows)...)
+	all = add(all, store, oltp.Presets()...)
 	all = add(all, operations, workload.Operations()...)
 	all = add(all, levels, workload.Stored()...)
 	all = add(all, scripts, stress.Scripts()...)
@@ -141,6 +141,14 @@ func Names(keep func(Entry) bool) (names []string) {
 		if keep(e) {
 			names = append(names, e.Name)
 		}
+	}
+	return names
+}
+
+// StoreNames returns those of the workloads that take the parameters of the store.
+func StoreNames() (names []string) {
+	for _, l := range oltp.Presets() {
+		names = append(names, parameter.Base(l.Name()))
 	}
 	return names
 }

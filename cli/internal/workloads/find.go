@@ -2,7 +2,9 @@ package workloads
 
 import (
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
@@ -16,6 +18,9 @@ import (
 func Choose(by Command, names []string) (chosen []Entry, err error) {
 	if len(names) == 0 {
 		return slices.DeleteFunc(All(), func(e Entry) bool { return !e.Default || e.Refusal(by) != "" }), nil
+	}
+	if names, err = parameter.Expand(names, Names(func(Entry) bool { return true })); err != nil {
+		return nil, fmt.Errorf("workload %w", err)
 	}
 	for _, name := range names {
 		found, err := find(by, name)
@@ -34,26 +39,35 @@ func Choose(by Command, names []string) (chosen []Entry, err error) {
 	return chosen, nil
 }
 
+// spelled returns a name outside the store with its parameters as the catalogue writes them.
+func spelled(name string) string {
+	base, specs := parameter.Base(name), []parameter.Spec{{Key: "active", Max: math.MaxInt32}}
+	if values, err := parameter.Parse(name, specs); err == nil {
+		return values.Name(base, specs)
+	}
+	return base + strings.ToLower(name[len(base):])
+}
+
 func find(by Command, name string) ([]Entry, error) {
 	if l, err := oltp.Find(name); err != nil && store.Refusal(by) != "" {
 		return []Entry{{Group: store}}, nil // correct parameters would not help
 	} else if err != nil {
 		return nil, err
 	} else if l != nil {
+		if err := parameter.CheckPercents(name, l.Parameters()); err != nil {
+			return nil, fmt.Errorf("workload %w", err)
+		}
 		if by == Gate && !slices.ContainsFunc(oltp.Gated(), func(g *oltp.Load) bool { return g.Name() == l.Name() }) {
 			return nil, fmt.Errorf("workload %q %s; the gate takes only the parameters rows=%d and workers=%d",
 				name, notGated, oltp.GateRows, oltp.GateWorkers)
 		}
 		return add(nil, store, l), nil
 	}
+	name = spelled(name)
 	base := parameter.Base(name)
 	other := func(e Entry) bool { return e.Name != name && parameter.Base(e.Name) != name }
 	if found := slices.DeleteFunc(All(), other); len(found) > 0 {
 		return found, nil
-	}
-	if _, number := parameter.Number(name); number {
-		return nil, fmt.Errorf("unknown workload %q: repeat the name for each value, "+
-			"as in ycsb-a/ops=1,ycsb-a/ops=16", name)
 	}
 	family, keys := Names(func(e Entry) bool { return parameter.Base(e.Name) == base }), parameter.Keys(name)
 	switch idle := base == "txn-snapshot" && slices.Equal(keys, []string{"active"}); {
@@ -65,13 +79,13 @@ func find(by Command, name string) ([]Entry, error) {
 		return add(nil, defaults, mixes...), err
 	case len(keys) > 0 && len(family) > 0:
 		return nil, fmt.Errorf("unknown workload %q: choose %s; only %s take the parameters of the store",
-			name, format.List(family, "or"), format.List(oltp.Families(), "and"))
+			name, format.List(family, "or"), format.List(StoreNames(), "and"))
 	case len(keys) > 0:
 		name = base
 	}
 	known := Names(func(e Entry) bool { return e.Kind != result.KindStore && e.Refusal(by) == "" })
 	if store.Refusal(by) == "" {
-		known = append(known, oltp.Families()...)
+		known = append(known, StoreNames()...)
 	}
 	return nil, workload.CheckName("workload", name, known)
 }

@@ -93,11 +93,15 @@ func TestExample(t *testing.T) {
 	s.expect(shortened("go tool xbench run -with ./mine -variant mine -json -plots=false")+" 2>/dev/null", 0, `^\{`)
 	s.expect("go tool xbench report && cat report.html", 0, `the code has changed since the saved check`)
 
-	// Begin writes under a read lock.
-	source := s.manager("internal/racy", "m.mu.Lock()\n\tdefer m.mu.Unlock()", "m.mu.RLock()\n\tdefer m.mu.RUnlock()")
+	// With a parameter, Begin writes under a read lock.
+	source := s.manager("internal/racy", "m.mu.Lock()\n\tdefer m.mu.Unlock()",
+		"if m.Shared { m.mu.RLock(); defer m.mu.RUnlock() } else { m.mu.Lock(); defer m.mu.Unlock() }",
+		"type Manager struct {", "type Options struct{ Shared bool }\ntype Manager struct {\nOptions",
+		"func New()", "func New(o Options)", "return &Manager{", "return &Manager{Options: o, ")
 	before, _, _ := strings.Cut(source, "m.log = append")
 	place := fmt.Sprintf(`mine\.go:%d\b`, 1+strings.Count(before, "\n"))
-	out := s.expect("go tool xbench explore -with ./internal/racy -variant racy -progress=false -program 'Begin || Begin'", 1, `data race`, place)
+	out := s.expect("go tool xbench explore -with ./internal/racy -variant racy/shared=false,true -progress=false "+
+		"-program 'Begin || Begin'", 1, `data race`, place, `1 of 2 searches found a violation, in racy/shared=true`)
 	s.expect(regexp.MustCompile(`go tool xbench .*-replay .*`).FindString(out), 1, `data race`, place)
 
 	s.manager("fatal", "m.mu.Lock()\n", "")

@@ -86,7 +86,8 @@ func TestInstallation(t *testing.T) {
 		// The gate counts allocations, so its verdict does not depend on speed.
 		testfile.Write(t, filepath.Join(s.dir, "mine/mine_test.go"), "package mine\n\nfunc BenchmarkWorkload() {}\n")
 		s.expect(commit, 0)
-		s.manager("mine", "m.csn++", "m.csn++\n\tsink = new([64]int)", "type entry", "var sink *[64]int\n\ntype entry")
+		s.manager("mine", "m.csn++", "m.csn++\n\tsink = new([64]int)", "type entry", "var sink *[64]int\n\ntype entry",
+			"func New()", "type Options struct{ N int }\nfunc New(*Options)") // the base has no options yet
 		s.expect(`"$ROOT/xbench" gate -base HEAD -with ./mine -workload txn,retain -layouts 1 -long 100ms -budget 1h -disturbed`, 1,
 			`txn/variant=mine.*FAIL|FAIL.*txn/variant=mine`, `retain/variant=mine is skipped at run time`)
 

@@ -9,6 +9,7 @@ import (
 	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
+	"xidlab/internal/parameter"
 	"xidlab/internal/stack"
 )
 
@@ -51,8 +52,13 @@ func (inv *Invocation) saveCrash(dir string, c *managerCrash) error {
 	}
 	inv.Out = inv.Log // standard output may be meant for JSON
 	return save.Save(inv, true, func(e *evidence.File) {
-		e.Check = &evidence.Check{Subjects: []evidence.Checked{{
-			Subject: c.variant, Violation: "crashed at " + filepath.Base(c.position), In: "xbench " + inv.Args[0],
-		}}}
+		e.Check = new(evidence.Check)
+		for _, v := range inv.Variants {
+			if parameter.Base(v.Name) == c.variant { // the trace does not tell the parameters
+				e.Check.Subjects = append(e.Check.Subjects, evidence.Checked{
+					Subject: v.Name, Violation: "crashed at " + filepath.Base(c.position), In: "xbench " + inv.Args[0],
+				})
+			}
+		}
 	})
 }

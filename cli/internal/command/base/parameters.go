@@ -3,30 +3,56 @@ package base
 import (
 	"fmt"
 	"slices"
+	"strings"
 
+	"xidlab/cli/internal/build"
+	"xidlab/cli/internal/command/flagset"
 	"xidlab/internal/parameter"
 	"xidlab/variants"
 )
 
-// Tuned reports whether the name of a variant sets parameters. Only a built-in variant can have such a name.
+// Tuned reports whether the name of a variant sets parameters.
 func Tuned(name string) bool { return len(parameter.Keys(name)) > 0 }
 
-// WithParameters replaces each of the variants by those of the names that belong to it.
-func (inv *Invocation) WithParameters(bases []variants.Variant, names []string) (list []variants.Variant, err error) {
-	for _, base := range bases {
+// tunesBuiltIn reports whether the name sets parameters of a built-in variant. No other variant may have such a name.
+func tunesBuiltIn(name string) bool {
+	return Tuned(name) && parameter.OfVariant(parameter.Base(name), 1) != nil
+}
+
+func namesOf(list []variants.Variant) (names []string) {
+	for _, v := range list {
+		names = append(names, v.Name)
+	}
+	return names
+}
+
+// VariantNames returns the names in a -variant flag; see [parameter.Expand].
+func VariantNames(list string, known []string) ([]string, error) {
+	names, err := parameter.Expand(flagset.Split(list), known)
+	if err != nil {
+		return nil, fmt.Errorf("variant %w", err)
+	}
+	return names, nil
+}
+
+// WithParameters returns the variants that the names select, in the order of their designs in all.
+func (inv *Invocation) WithParameters(all []variants.Variant, names []string) (list []variants.Variant, err error) {
+	for _, design := range all {
 		for _, name := range names {
-			v := base
-			switch {
-			case parameter.Base(name) != base.Name:
+			if parameter.Base(name) != parameter.Base(design.Name) {
 				continue
-			case name == base.Name:
-			case !BuiltIn(base):
-				return nil, fmt.Errorf("variant %q: %s takes no parameters; give each setting a package of its own",
-					name, base.Name)
-			default:
+			}
+			v := design // a name without parameters selects each setting of a design that has no default
+			switch i := parameter.Match(name, namesOf(all)); {
+			case i >= 0:
+				v = all[i]
+			case BuiltIn(design):
 				if v, err = variants.Find(name); err != nil {
 					return nil, err
 				}
+			case name != parameter.Base(name):
+				return nil, fmt.Errorf("variant %q: %s takes no parameters here; pass a variant of that name to "+
+					"cli.Main, or choose one from xbench list", name, parameter.Base(name))
 			}
 			if !inv.Has(v.Name) {
 				inv.Tuned = append(inv.Tuned, v)
@@ -39,10 +65,34 @@ func (inv *Invocation) WithParameters(bases []variants.Variant, names []string) 
 	return list, nil
 }
 
+// tuneDesigns gives the designs the parameters of a -variant flag, and adds those variants to inv.Variants.
+func (inv *Invocation) tuneDesigns(designs []build.Design, list string) error {
+	names, err := VariantNames(list, namesOf(inv.Variants))
+	for _, name := range names {
+		i := slices.IndexFunc(designs, func(d build.Design) bool { return strings.HasPrefix(name, d.Variant+"/") })
+		if i < 0 {
+			continue
+		}
+		if name, err = designs[i].Tune(name); err != nil {
+			return err
+		}
+		if !inv.Has(name) {
+			inv.Variants = append(slices.Clip(inv.Variants), variants.Variant{Name: name, Source: designs[i].Source})
+		}
+	}
+	return err
+}
+
 // StoredName returns a variant's name as a run with these variants has it, with its parameters in their fixed order.
 // A program that calls package harness can store any name.
 func StoredName(name string, stored []string) (string, error) {
-	if slices.Contains(stored, name) || !HasVariant(OwnVariants, parameter.Base(name)) {
+	names, err := parameter.Expand([]string{name}, stored)
+	if err == nil && len(names) == 1 {
+		name = names[0]
+	}
+	if i := parameter.Match(name, stored); i >= 0 {
+		return stored[i], nil
+	} else if !HasVariant(OwnVariants, parameter.Base(name)) {
 		return name, nil
 	}
 	v, err := variants.Find(name)

@@ -11,14 +11,15 @@ import (
 
 	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/exit"
-	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
+	"xidlab/internal/parameter"
 )
 
 // Needs is what a command line requires of the executable.
 type Needs struct {
 	With    WithFlag
 	Variant string // the -variant flag
+	Replay  string // a further variant, whose parameters the executable needs; or ""
 	Save    string // the results folder in which to record a crash, or ""
 	Sim     bool   // the model checker's build
 	Verdict bool   // the command ends in a verdict, which a child that crashes cannot print
@@ -54,6 +55,9 @@ func (inv *Invocation) Rebuild(ctx context.Context, n Needs) error {
 	}
 	designs, err := inv.AddDesigns(ctx, m, requests, true)
 	if err != nil {
+		return failed(err)
+	}
+	if err := inv.tuneDesigns(designs, n.Replay); err != nil {
 		return failed(err)
 	}
 	explored, err := inv.ChosenDesigns(designs, n.Variant)
@@ -106,8 +110,9 @@ func parentVerdict(child error, refused []build.Refusal) string {
 // leaveOut removes refused designs from the -variant flag of the command line.
 func (inv *Invocation) leaveOut(refused []build.Refusal, variant string) {
 	if len(refused) > 0 && variant != "" {
-		rest := slices.DeleteFunc(flagset.Split(variant), func(name string) bool {
-			return slices.ContainsFunc(refused, func(r build.Refusal) bool { return r.Variant == name })
+		names, _ := VariantNames(variant, namesOf(inv.Variants)) // ChosenDesigns has reported any error
+		rest := slices.DeleteFunc(names, func(name string) bool {
+			return slices.ContainsFunc(refused, func(r build.Refusal) bool { return r.Variant == parameter.Base(name) })
 		})
 		inv.Args = append(slices.Clip(inv.Args), "-variant", strings.Join(rest, ","))
 	}

@@ -9,6 +9,7 @@ import (
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
 	"xidlab/cli/internal/predict"
+	"xidlab/cli/internal/scale"
 	"xidlab/harness"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
@@ -31,6 +32,7 @@ type System struct {
 	Sleep    func(time.Duration)
 	Measure  func(context.Context, harness.Config, *result.Recorder) (notes []string, err error)
 	Stress   func(context.Context, stress.Config) (*stress.Report, error)
+	Scale    func(context.Context, scale.Config) scale.Result
 	Endure   func(context.Context, endure.Config) (result.Endurance, error)
 	Survey   func(context.Context, survey.Config) (*survey.Report, error)
 	Gate     func(context.Context, *gate.Config, *gate.State) error
@@ -46,7 +48,7 @@ func RealSystem() System {
 		Topology: pin.ReadTopology, TryPins: tryPins, Clock: pin.NewClock, Now: time.Now, Sleep: time.Sleep,
 		Measure: harness.Measure, Stress: stress.Run, Survey: survey.Run, Gate: gate.Run, HardwareClock: checkHardwareClock,
 		Simulator: BuildSimulator, Published: predict.Published, Endure: endure.Run, WatchLoad: cpuload.Watch,
-		Limits: limits.Read, Confine: limits.Confine,
+		Limits: limits.Read, Confine: limits.Confine, Scale: scale.Run,
 	}
 }
 

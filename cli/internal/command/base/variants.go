@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/cli/internal/command/flagset"
 	"xidlab/core"
 	"xidlab/core/timestamp"
 	"xidlab/harness"
@@ -27,15 +26,21 @@ import (
 // variantName matches names that are safe in flags, file names and benchmark names.
 var variantName = regexp.MustCompile(`^[\pL\d][\pL\d._-]*$`)
 
+// variantParameters matches what may follow such a name.
+var variantParameters = regexp.MustCompile(`^(/\pL[\pL\d_]*=[\pL\d._]+)*$`)
+
 // ValidateVariants checks the list that the program passed in.
 func ValidateVariants(list []variants.Variant) error {
 	if len(list) == 0 {
 		return errors.New("the list of variants is empty: pass at least one to cli.Main")
 	}
 	for i, v := range list {
-		switch {
-		case !variantName.MatchString(v.Name):
-			return fmt.Errorf("variant name %q: want a letter or digit, then letters, digits, '-', '_' or '.'", v.Name)
+		switch name := parameter.Base(v.Name); {
+		case !variantName.MatchString(name) || !variantParameters.MatchString(v.Name[len(name):]):
+			return fmt.Errorf("variant name %q: want a letter or digit, then letters, digits, '-', '_' or '.', "+
+				"and then any parameters such as /slots=16", v.Name)
+		case tunesBuiltIn(v.Name):
+			return fmt.Errorf("variant name %q is reserved for the built-in %s: choose another", v.Name, name)
 		case v.Name == result.Reference:
 			return fmt.Errorf("variant name %q is reserved for the reference measurements", v.Name)
 		case HasVariant(list[:i], v.Name):
@@ -56,33 +61,43 @@ var OwnVariants = slices.Concat(variants.All, variants.SessionsOnly)
 
 // BuiltIn reports whether v is one of xidlab's own variants, not merely named like one.
 func BuiltIn(v variants.Variant) bool {
-	return Tuned(v.Name) || slices.ContainsFunc(OwnVariants, func(own variants.Variant) bool {
+	return tunesBuiltIn(v.Name) || slices.ContainsFunc(OwnVariants, func(own variants.Variant) bool {
 		return own.Name == v.Name && reflect.ValueOf(own.New).Pointer() == reflect.ValueOf(v.New).Pointer()
 	})
 }
 
 // ChosenVariants returns the variants that a -variant flag selects.
 func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
+	names, err := VariantNames(list, namesOf(inv.Variants))
+	if err != nil {
+		return nil, err
+	}
 	var bases []string
-	for _, name := range flagset.Split(list) {
-		if _, number := parameter.Number(name); (number || name == "true" || name == "false") && Tuned(list) &&
-			!inv.Has(name) {
-			return nil, fmt.Errorf("unknown variant %q: repeat the name for each value, as in sharded/shards=4,sharded/shards=64", name)
-		}
-		bases = append(bases, cmp.Or(parameter.Base(name), name))
+	for _, v := range inv.Variants {
+		bases = append(bases, parameter.Base(v.Name))
 	}
-	chosen, err := Choose("variant", strings.Join(bases, ","), inv.Variants, func(v variants.Variant) string {
-		return v.Name
-	})
-	if err != nil && inv.Stock && len(inv.Variants) == len(OwnVariants) {
+	bases = slices.Compact(bases)
+	for _, name := range names {
+		err = cmp.Or(err, workload.CheckName("variant", cmp.Or(parameter.Base(name), name), bases))
+	}
+	chosen := slices.Clone(inv.Variants)
+	switch {
+	case err != nil && inv.Stock && len(inv.Variants) == len(OwnVariants):
 		return nil, fmt.Errorf("%w (-with PACKAGE adds your own)", err)
+	case err != nil:
+		return nil, err
+	case list != "":
+		chosen, err = inv.WithParameters(chosen, names)
 	}
-	if err == nil && list != "" {
-		chosen, err = inv.WithParameters(chosen, flagset.Split(list))
-	}
-	for _, v := range chosen {
+	for i, v := range chosen {
 		if v.New != nil && !BuiltIn(v) {
-			if err := tryNew(v); err != nil {
+			mistakes, err := tryNew(v)
+			if design := parameter.Base(v.Name); i == 0 || design != parameter.Base(chosen[i-1].Name) {
+				for _, mistake := range mistakes {
+					inv.Note(design + " " + mistake)
+				}
+			}
+			if err != nil {
 				if len(inv.Args) > 0 && (inv.Args[0] == "check" || inv.Args[0] == "explore") {
 					inv.Verdict = VerdictLine(errors.New("the New of "+v.Name+" gives no usable manager"), "")
 				}
@@ -93,8 +108,8 @@ func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
 	return chosen, err
 }
 
-// tryNew refuses a New that panics, or does not return a new manager each time.
-func tryNew(v variants.Variant) (err error) {
+// tryNew refuses a New that panics, or does not return a new manager each time. It describes mistyped methods.
+func tryNew(v variants.Variant) (mistakes []string, err error) {
 	closeManager := lifecycle.Close
 	if sched.Instrumented() { // real goroutines would run into the searches
 		defer sched.Control()()
@@ -121,18 +136,19 @@ func tryNew(v variants.Variant) (err error) {
 	a, b := designOf(first), designOf(second)
 	switch pointer := a.Kind() == reflect.Pointer; {
 	case !a.IsValid() || pointer && a.IsNil():
-		return fmt.Errorf("variant %q: New returns nil; it must return a manager", v.Name)
+		return nil, fmt.Errorf("variant %q: New returns nil; it must return a manager", v.Name)
 	case pointer && a.Type().Elem().Size() > 0 && a.Equal(b):
-		return fmt.Errorf("variant %q: New returns the same manager twice; it must return an empty one each time", v.Name)
+		return nil, fmt.Errorf("variant %q: New returns the same manager twice; it must return an empty one each time",
+			v.Name)
 	}
 	if o, ok := first.(core.Opener); ok && !sched.Instrumented() { // the searches open their own sessions
 		s := o.Open()
 		if s == nil {
-			return fmt.Errorf("variant %q: Open returns nil; it must return a session", v.Name)
+			return nil, fmt.Errorf("variant %q: Open returns nil; it must return a session", v.Name)
 		}
 		s.Close()
 	}
-	return nil
+	return mistypedMethods(a.Type()), nil
 }
 
 // designOf returns the value that a user's New has returned.
@@ -168,8 +184,9 @@ func DesignsOf(list []variants.Variant) (designs result.Designs) {
 // and which ran on the logical clock instead of the hardware clock.
 func (inv *Invocation) LabelModels(variant, mutant string) {
 	var names []string
+	chosen, _ := VariantNames(variant, namesOf(inv.Variants)) // the command has reported any error
 	for _, v := range inv.Variants {
-		if variant+mutant == "" || slices.Contains(flagset.Split(variant), v.Name) || strings.Contains(mutant, v.Name) {
+		if variant+mutant == "" || slices.Contains(chosen, v.Name) || strings.Contains(mutant, v.Name) {
 			names = append(names, v.Name)
 		}
 	}

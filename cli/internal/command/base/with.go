@@ -14,6 +14,7 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/parameter"
 	"xidlab/variants"
 )
 
@@ -82,14 +83,17 @@ func (inv *Invocation) AddDesigns(ctx context.Context, m *build.Module, requests
 	return designs, nil
 }
 
-// ChosenDesigns returns the designs that a -variant flag selects.
+// ChosenDesigns returns the designs that a -variant flag selects. It sets their parameters, also in designs.
 func (inv *Invocation) ChosenDesigns(designs []build.Design, list string) (selected []build.Design, err error) {
+	if err := inv.tuneDesigns(designs, list); err != nil {
+		return nil, err
+	}
 	chosen, err := inv.ChosenVariants(list)
 	if err != nil {
 		return nil, err
 	}
 	for _, d := range designs {
-		if HasVariant(chosen, d.Variant) {
+		if slices.ContainsFunc(chosen, func(v variants.Variant) bool { return parameter.Base(v.Name) == d.Variant }) {
 			selected = append(selected, d)
 		}
 	}

@@ -3,7 +3,9 @@ package explorecmd
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
+	"os"
 	"runtime"
 	"strings"
 	"time"
@@ -92,11 +94,22 @@ EXIT CODES
 				return exit.UsageError(fmt.Errorf("-%s runs built-in mutants: leave out -with", other))
 			}
 			if n := (base.Needs{With: f.with, Variant: f.variant, Sim: true, Verdict: true}); inv.Lacks(n) {
+				n.Replay = replayedVariant(f.replay)
 				return inv.Rebuild(ctx, n)
 			}
 			return explorePrograms(ctx, inv, f)
 		}),
 	}
+}
+
+// replayedVariant returns the variant of a saved violation, or "". The replay itself reports any error.
+func replayedVariant(file string) string {
+	var saved struct{ Variant string }
+	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+		text, _ := os.ReadFile(file)
+		_ = json.Unmarshal(text, &saved)
+	}
+	return saved.Variant
 }
 
 // mutantsFlags are the flags of xbench mutants, as typed.

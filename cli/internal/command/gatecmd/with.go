@@ -22,6 +22,9 @@ func (f *gateFlags) findDesigns(ctx context.Context, inv *base.Invocation) (dir 
 	if f.pkg != "" {
 		return "", errors.New("-with runs the workloads of xbench, while -pkg runs your own benchmarks: use one at a time")
 	}
+	if base.Tuned(f.variant) {
+		return "", fmt.Errorf("-variant %s: the gate takes no parameters; set them in a package for -with", f.variant)
+	}
 	m, requests, err := f.with.Open(ctx, f.tags)
 	if err != nil {
 		return "", err

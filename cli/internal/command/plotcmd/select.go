@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
@@ -51,7 +50,11 @@ func onlyVariants(r *result.Run, list string) (*result.Run, error) {
 	}
 	all := storedVariants(r)
 	others := slices.Clone(all)
-	for _, name := range flagset.Split(list) {
+	names, err := base.VariantNames(list, all)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
 		name, err := base.StoredName(name, all)
 		if err != nil {
 			return nil, err

@@ -40,7 +40,8 @@ func designsOf(inv *base.Invocation, chosen []variants.Variant) result.Designs {
 	for _, v := range chosen {
 		d := &designs[slices.IndexFunc(designs, func(d result.Design) bool { return d.Variant == v.Name })]
 		d.SessionsOnly = base.SessionsOnly(v)
-		d.Facts = result.DesignFacts{Family: cmp.Or(v.Family, v.Name), Lacks: lifecycle.Ask(v.New, missingFeatures)}
+		family := cmp.Or(v.Family, parameter.Base(v.Name))
+		d.Facts = result.DesignFacts{Family: family, Lacks: lifecycle.Ask(v.New, missingFeatures)}
 		if base.BuiltIn(v) || v.Fallback != "" {
 			d.Facts.Defaults = parameter.Defaults(parameter.OfVariant(parameter.Base(v.Name), runtime.GOMAXPROCS(0)))
 		} else {
