@@ -52,6 +52,11 @@ type Checked struct {
 
 	Conformance *Conformance `json:"conformance,omitempty"` // nil if the suite was not run
 	Lacks       []string     `json:"lacks,omitempty"`       // optional interfaces of package core that the manager lacks; their operations were skipped
+
+	// These say how far the scale check went. They are 0 if it did not run.
+	Workers   int `json:"workers,omitempty"`
+	Readers   int `json:"readers,omitempty"`    // open at once
+	ReaderAge int `json:"reader_age,omitempty"` // of the oldest, in commits
 }
 
 // Conformance counts the checks of the conformance suite.

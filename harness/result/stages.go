@@ -82,6 +82,11 @@ type Check struct {
 	Vacuous     bool   `json:"vacuous,omitempty"`     // hardly any operations overlapped
 	Violation   string `json:"violation,omitempty"`   // one line; "" if none was found
 	Blocked     bool   `json:"blocked,omitempty"`     // a call did not return, so the variant was not measured
+
+	// These say how far the scale check went. They are 0 if it did not run.
+	Workers   int `json:"workers,omitempty"`
+	Readers   int `json:"readers,omitempty"`    // open at once
+	ReaderAge int `json:"reader_age,omitempty"` // of the oldest, in commits
 }
 
 // Passed reports whether the check was meaningful and found no violation.

@@ -28,11 +28,12 @@ func Violations(r *result.Run) (list []Violation) {
 
 // CheckNotes says what the short checks without a violation show.
 func CheckNotes(checks []result.Check) (notes []string) {
-	var operations []int
+	var operations, workers, readers, ages []int
 	var vacuous []string
 	for _, c := range checks {
 		if c.Passed() {
 			operations = append(operations, c.Operations)
+			workers, readers, ages = append(workers, c.Workers), append(readers, c.Readers), append(ages, c.ReaderAge)
 		} else if c.Violation == "" {
 			vacuous = append(vacuous, c.Variant)
 		}
@@ -41,6 +42,9 @@ func CheckNotes(checks []result.Check) (notes []string) {
 		who := "per variant"
 		if len(operations) < len(checks) {
 			who = fmt.Sprintf("on %d of %d variants", len(operations), len(checks))
+		}
+		if slices.Min(workers) > 0 {
+			who += ", nor with " + format.Reach(slices.Min(workers), slices.Min(readers), slices.Min(ages))
 		}
 		notes = append(notes, fmt.Sprintf("No violation in at least %s operations %s; xbench explore checks more.", format.Compact(slices.Min(operations)), who))
 	}

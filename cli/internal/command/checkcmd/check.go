@@ -72,7 +72,8 @@ func Command(inv *base.Invocation) *ffcli.Command {
 		LongHelp: `Runs the benchmark and stress workloads on each variant: pinned, unpinned and
 oversubscribed, with the Go GC idle and busy. Every call is recorded and checked
 against the contract. A violation is printed, and saved as JSON and HTML with its
-history. With FILEs, checks those histories instead (go doc xidlab/harness/history).
+history. A fifth of the time goes to 256 workers and to one reader that stays open.
+With FILEs, checks those histories instead (go doc xidlab/harness/history).
 
 With -isolation, runs transactions on an MVCC store and looks for isolation
 anomalies; see the manual. FILEs are then transaction histories, as text
@@ -177,6 +178,7 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 			gaps[""] = append(gaps[""], "the workloads that provoke races (leave out -trace)")
 		}
 	}
+	scaled, workers := scaleResults{}, scaleWorkers(f, cfg)
 	suite := Conformance(ctx, inv, subjects)
 	defer sched.Perturb(f.Seed)() // in a sim build only it does something
 
@@ -192,6 +194,10 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 		cfg.Name, cfg.Manager = s.Name, eitherSize(s)
 		cfg.Budget = f.Duration / time.Duration(len(subjects)) // however long others took: on a busy machine it is more
 		cfg.Progress = show.Part(i, len(subjects), cfg.Budget)
+		scaleBudget := ScaleBudget(cfg.Budget)
+		if workers > 0 {
+			cfg.Budget -= scaleBudget
+		}
 		if f.recordings != "" {
 			cfg.Recorded = saveInto(f.recordings)
 		}
@@ -202,12 +208,17 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 			show.Clear()
 			unwritten = exit.Join(unwritten, WriteViolation(inv, f.out, rep.Violation))
 		}
+		if err == nil && workers > 0 {
+			show.Clear()
+			scaled[s.Name] = Scale(ctx, inv, s, workers, scaleBudget, rep)
+			err = ctx.Err()
+		}
 		if err != nil && len(suite) == 0 {
 			break
 		}
 	}
 	show.Clear()
-	broken := brokenBy(subjects, reports, suite)
+	broken := brokenBy(subjects, reports, suite, scaled)
 	if broken == nil { // the table would push a failure off the screen
 		unwritten = exit.Join(unwritten, render.Check(inv.Out, cfg, base.Measured(subjects), reports, lacks))
 		fmt.Fprintln(inv.Out)
@@ -216,7 +227,7 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	}
 	inv.LabelModels(f.variant, f.mutant)
 	unwritten = exit.Join(unwritten, save.Save(inv, err != nil, func(e *evidence.File) {
-		e.Check = suite.addTo(checkEvidence(f, cfg, subjects, reports, lacks, time.Since(began)))
+		e.Check = scaled.addTo(suite.addTo(checkEvidence(f, cfg, subjects, reports, lacks, time.Since(began))))
 	}))
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -226,15 +237,15 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	default:
 		err = idleOn(subjects, reports, suite)
 	}
-	inv.Verdict = checkVerdict(subjects, reports, gaps, racesFound(), cmp.Or(broken, err))
+	inv.Verdict = checkVerdict(subjects, reports, suite, scaled, gaps, racesFound(), cmp.Or(broken, err))
 	return exit.Join(broken, exit.Join(err, unwritten))
 }
 
 // brokenBy is the error of the variants that broke a promise.
-func brokenBy(subjects []variants.Variant, reports []*stress.Report, suite conformance) error {
+func brokenBy(subjects []variants.Variant, reports []*stress.Report, suite conformance, scaled scaleResults) error {
 	var wrong []string
 	for i, r := range reports {
-		if r.Violation != nil || suite.failed(subjects[i].Name) {
+		if r.Violation != nil || suite.failed(subjects[i].Name) || scaled[subjects[i].Name].Violation != "" {
 			wrong = append(wrong, subjects[i].Name)
 		}
 	}
@@ -284,6 +295,11 @@ func eitherSize(v variants.Variant) func() core.Manager {
 func checkSubjects(inv *base.Invocation, f *checkFlags) (subjects []variants.Variant, off func(), err error) {
 	if f.mutant == "" {
 		subjects, err = inv.ChosenVariants(f.variant)
+		for _, v := range subjects {
+			if _, err := inv.CommitWait(v); err != nil {
+				return nil, nil, err
+			}
+		}
 		return inv.Resolved(subjects), func() {}, err
 	}
 	if f.variant != "" {

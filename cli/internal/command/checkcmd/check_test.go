@@ -11,6 +11,7 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/core"
+	"xidlab/core/coretest"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
@@ -124,7 +125,7 @@ func TestCheckVerdicts(t *testing.T) {
 		{[]*stress.Report{wrong, idle}, exit.Failed, "contract violation by a"},
 	} {
 		subjects := []variants.Variant{{Name: "a"}, {Name: "b"}}
-		err := exit.Join(brokenBy(subjects, c.reports, nil), idleOn(subjects, c.reports, nil))
+		err := exit.Join(brokenBy(subjects, c.reports, nil, nil), idleOn(subjects, c.reports, nil))
 		if exit.Code(err) != c.want || err != nil && !strings.Contains(err.Error(), c.says) {
 			t.Errorf("got %v, exit code %d, want %d", err, exit.Code(err), c.want)
 		}
@@ -141,7 +142,13 @@ func TestVerdictNamesBypassedSessions(t *testing.T) {
 }
 
 func TestDataRaceIsNoPass(t *testing.T) {
-	commandtest.Contains(t, checkVerdict(nil, nil, nil, 2, nil), "FAIL: the race detector found 2 data races")
+	commandtest.Contains(t, checkVerdict(nil, nil, nil, nil, nil, 2, nil), "FAIL: the race detector found 2 data races")
+}
+
+func TestVerdictRepeatsEachWarning(t *testing.T) {
+	suite := conformance{"a": {Warnings: []coretest.Failure{{Text: "one"}, {Text: "two"}}}}
+	commandtest.Contains(t, checkVerdict([]variants.Variant{{Name: "a"}}, nil, suite, nil, nil, 0, nil),
+		"PASS: ", ". WARNING for a: one. WARNING for a: two. Not checked: ")
 }
 
 func TestPanicIsNotOfferedAsAReplay(t *testing.T) {

@@ -49,7 +49,10 @@ func BypassesSessions(m core.Manager) bool {
 
 // checkVerdict is the last line of xbench check: the result, which err decides, and what was not
 // checked. gaps holds the result of unchecked for each variant, and under "" what holds for all.
-func checkVerdict(subjects []variants.Variant, reports []*stress.Report, gaps map[string][]string, races int, err error) string {
+func checkVerdict(
+	subjects []variants.Variant, reports []*stress.Report, suite conformance, scaled scaleResults,
+	gaps map[string][]string, races int, err error,
+) string {
 	omitted := slices.Clone(gaps[""])
 	operations, left := 0, 0
 	for i, r := range reports {
@@ -65,9 +68,17 @@ func checkVerdict(subjects []variants.Variant, reports []*stress.Report, gaps ma
 	if left > 0 {
 		omitted = append(omitted, format.Plural(left, "recording")+" (raise -duration)")
 	}
+	if len(scaled) == 0 {
+		omitted = append(omitted, "many workers and an old reader")
+	}
 	omitted = append(omitted, "rare schedules and data races (xbench explore)", "isolation (-isolation)")
 	if races > 0 && exit.Code(err) != exit.Failed {
 		err = exit.WithCode(exit.Failed, errors.New("the race detector found "+format.Plural(races, "data race")))
 	}
-	return base.VerdictLine(err, "no violation in "+format.Compact(operations)+" operations of "+format.Plural(len(subjects), "variant"), omitted...)
+	passed := []string{fmt.Sprintf("no violation in %s operations of %s%s",
+		format.Compact(operations), format.Plural(len(subjects), "variant"), scaled.reach())}
+	for _, s := range subjects {
+		passed = append(passed, Warnings(s.Name, suite[s.Name], scaled[s.Name])...)
+	}
+	return base.VerdictLine(err, strings.Join(passed, ". "), omitted...)
 }

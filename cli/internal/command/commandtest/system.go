@@ -11,6 +11,7 @@ import (
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
 	"xidlab/cli/internal/predict"
+	"xidlab/cli/internal/scale"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
 	"xidlab/harness/evidence"
@@ -72,9 +73,13 @@ func System(midway func(context.Context)) base.System {
 		},
 		Simulator: formulaSimulator(midway),
 		Published: publishedTrials,
-		// One round for each second of the budget.
+		Scale: func(ctx context.Context, cfg scale.Config) scale.Result {
+			cfg.Commits = 100
+			return host.Scale(ctx, cfg)
+		},
+		// One round for each second of the check, of which the histories get at least four fifths.
 		Stress: func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
-			cfg.Rounds, cfg.Steps, cfg.Interleave = max(int(cfg.Budget/time.Second), 1), 2, true
+			cfg.Rounds, cfg.Steps, cfg.Interleave = max(int(cfg.Budget*5/4/time.Second), 1), 2, true
 			recordings := 0
 			cfg.Progress = func(float64, string) {
 				if recordings++; recordings == 2 {

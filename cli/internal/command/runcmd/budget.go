@@ -45,17 +45,22 @@ func (p *runPlan) sampling() (d time.Duration) {
 
 // expected adds up the times of the stages. A stage exceeds its budget if its fewest samples take longer.
 func (p *runPlan) expected(r *result.Run) time.Duration {
-	d := max(p.workloads.Budget, harness.LeastBudget(*p.workloads))
+	d := max(p.workloads.Budget, harness.LeastBudget(*p.workloads)+p.unbudgeted(p.workloads))
 	for _, cfg := range p.onStore {
 		if cfg == p.final {
-			d += max(p.reserved, p.finalTime(stats.Need(stats.DefaultConfidence)))
+			final := *cfg
+			final.Variants = final.Variants[:min(len(final.Variants), usualFinalists)]
+			d += max(p.reserved, p.finalTime(stats.Need(stats.DefaultConfidence))+p.unbudgeted(&final))
 		} else {
-			d += max(cfg.Budget, harness.LeastBudget(*cfg))
+			d += max(cfg.Budget, harness.LeastBudget(*cfg)+p.unbudgeted(cfg))
 		}
 	}
-	d = max(d, p.sampling()) + time.Duration(len(p.toEndure(r)))*p.endurance.Length
+	d = max(d, p.sampling())
+	for _, v := range p.toEndure(r) {
+		d += p.endurance.Length + enduranceCommits*p.waits[v.Name]
+	}
 	for _, v := range p.toCheck(r) {
-		d += p.checkBudget(v)
+		d += p.checkBudget(v) + checkCommits*p.waits[v.Name]
 	}
 	return max(d.Round(time.Second), time.Second)
 }

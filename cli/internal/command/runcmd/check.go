@@ -7,15 +7,16 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
 	"xidlab/cli/internal/render"
 	"xidlab/core/coretest"
-	"xidlab/harness/history"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/internal/format"
+	"xidlab/internal/oltp"
 	"xidlab/variants"
 )
 
@@ -49,23 +50,48 @@ func (s *stagedRun) checkVariant(ctx context.Context, v variants.Variant, cfg st
 	logged := *s.Invocation
 	logged.Out = s.Log // standard output is for the results
 	c, dir := result.Check{Variant: v.Name}, base.PlotBase(s.rec.JSONPath())+"-violations"
-	if suite := checkcmd.Conformance(ctx, &logged, []variants.Variant{v})[v.Name]; suite != nil {
+	suite := checkcmd.Conformance(ctx, &logged, []variants.Variant{v})[v.Name]
+	if suite != nil {
 		if c.Conformance, c.Blocked = suite.Passed, suite.Blocked; len(suite.Failures) > 0 {
 			c.Violation = "the conformance suite fails at " + suite.Failures[0].Check
-			if err := saveFailures(s.Log, filepath.Join(dir, v.Name+"-conformance.txt"), suite); err != nil || c.Blocked {
+			file := strings.ReplaceAll(v.Name, "/", "-") + "-conformance.txt"
+			if err := saveFailures(s.Log, filepath.Join(dir, file), suite); err != nil || c.Blocked {
 				return c, err
 			}
 		}
 	}
+	scaleBudget := checkcmd.ScaleBudget(cfg.Budget)
+	cfg.Budget -= scaleBudget
 	rep, err := s.Stress(ctx, cfg)
 	show.Clear()
 	c.Operations, c.Vacuous = rep.Ops, rep.Idle()
 	if found := rep.Violation; found != nil {
 		c.Violation = found.Proof.Text
-		c.Blocked = slices.ContainsFunc(found.History.Ops, func(o history.Op) bool { return o.IsPending() })
+		c.Blocked = checkcmd.Blocked(rep)
 		err = cmp.Or(err, checkcmd.WriteViolation(&logged, dir, found))
 	}
-	return c, err
+	if err != nil {
+		return c, err
+	}
+	scaled := checkcmd.Scale(ctx, &logged, v, s.plan.mostWorkers(), scaleBudget, rep)
+	c.Workers, c.Readers, c.ReaderAge = scaled.Workers, scaled.Readers, scaled.Age
+	cause, _, _ := strings.Cut(scaled.Violation, "\n")
+	c.Violation, c.Blocked = cmp.Or(c.Violation, cause), c.Blocked || scaled.Blocked
+	for _, warning := range checkcmd.Warnings(v.Name, suite, scaled) {
+		s.rec.Caveat(warning + ".")
+	}
+	return c, ctx.Err()
+}
+
+// mostWorkers returns the highest number with which the run or the store measures.
+func (p *runPlan) mostWorkers() int {
+	n := max(manyWorkers, slices.Max(p.workloads.Threads))
+	for _, l := range p.workloads.Loads {
+		if store, ok := l.(*oltp.Load); ok {
+			n = max(n, store.FixedWorkers())
+		}
+	}
+	return n
 }
 
 func saveFailures(log io.Writer, path string, suite *coretest.Report) error {

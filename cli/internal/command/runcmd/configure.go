@@ -43,7 +43,7 @@ const (
 	goroutinesPerCPU, leastGoroutines = 32, 64
 
 	quickRows   = 25_000 // filling the store takes longer than a short sample
-	manyWorkers = 256
+	manyWorkers = checkcmd.StoreWorkers
 	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
 	traceWeight   = 4
 	sessionWeight = 3 // likewise, with two workloads
@@ -150,16 +150,15 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		mixed := "An older release or another build of xbench took some samples; start a new run."
 		plan.caveats, notes = slices.Insert(plan.caveats, 0, mixed), append(notes, mixed)
 	}
-	for _, v := range chosen {
-		if slices.ContainsFunc(cfg.Loads, holdsReader) && !base.BuiltIn(v) && !listsGuards(v) {
-			notes = append(notes, format.Line(v.Name)+" does not list its guards, so a long reader keeps every "+
-				"version: see go doc xidlab/core.GuardLister, or ListReaders in xidlab/core/timestamp.Engine")
-		}
-		if !base.BuiltIn(v) && base.OneWriter(v) {
-			plan.caveats = append(plan.caveats, v.Name+" allows one writer, so its writers queue at a mutex.")
-		}
-	}
 	plan.notes = append(notes, plan.notes...)
+	if err := plan.considerUsers(inv); err != nil {
+		return nil, exit.UsageError(err)
+	}
+	if slices.ContainsFunc(cfg.Loads, flushes) {
+		plan.caveats = append(plan.caveats, "The flush waits before Commit, outside the manager's locks, "+
+			"which flatters an engine that syncs its log under a lock.")
+	}
+	plan.notes = append(plan.notes, plan.overrunNotes()...)
 	plan.output = runOutput{dir: f.out, json: f.json, details: f.details, explain: f.explain, plots: f.plots}
 	if f.costs {
 		plan.output.costs, plan.output.models = judgedVariants(inv, f, cfg), variant

@@ -28,6 +28,11 @@ func holdsReader(l workload.Load) bool {
 	return ok && store.Hold() > 0
 }
 
+func flushes(l workload.Load) bool {
+	store, ok := l.(*oltp.Load)
+	return ok && store.Flush() > 0
+}
+
 // addReducedTraces adds the reduced form of each trace that a chosen variant cannot replay for lack of plain calls.
 // One writer is too few for the sessions of a trace, so nothing is reduced for such a variant alone.
 func addReducedTraces(cfg *harness.Config, chosen []variants.Variant) (caveats []string) {

@@ -123,6 +123,11 @@ func mainPlot(page *report.Report, charts []*plot.Chart) *plot.Chart {
 // printRun prints what the plan asks for. The summary comes last, so it stays on the screen.
 func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, excluded []string) (err error) {
 	out := plan.output
+	if out.json {
+		fmt.Fprint(inv.Log, plan.skippedUsers(r))
+	} else {
+		fmt.Fprint(inv.Out, plan.skippedUsers(r))
+	}
 	var lines []costs.Line
 	if out.costs != nil {
 		lines = costs.Judge(r, out.costs, inv.Has, len(plan.workloads.CPUs))

@@ -26,6 +26,7 @@ type runPlan struct {
 	scorecard bool
 	output    runOutput
 	machine   machine
+	waits     map[string]time.Duration // of a commit, by variant; see base.Invocation.CommitWait
 
 	store, clients, final *harness.Config // these entries of onStore, or nil
 	reserved              time.Duration   // the final gets this time, even if the other stages are late

@@ -1,0 +1,119 @@
+package command
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/scale"
+	"xidlab/core"
+	"xidlab/harness"
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/internal/scorecard"
+	"xidlab/internal/test/enginetest"
+	"xidlab/internal/test/testfile"
+	"xidlab/variants"
+)
+
+// withEngines returns an invocation that has rwmutex, and a correct engine under each name.
+func withEngines(t *testing.T, names ...string) *invocation {
+	t.Chdir(t.TempDir())
+	inv := testInvocation(nil, nil)
+	inv.Variants = slices.Clone(variants.All[:1])
+	for _, name := range names {
+		inv.Variants = append(inv.Variants, variants.Variant{Name: name, Source: "1", New: enginetest.Options{}.New})
+	}
+	return inv
+}
+
+// says runs a command line. It ignores where the lines of the output break.
+func (inv *invocation) says(t *testing.T, line string, code int, want ...string) (stdout string) {
+	t.Helper()
+	got, out, log := inv.capture(t.Context(), strings.Fields(line)...)
+	if contains(t, strings.Join(strings.Fields(out+log), " "), want...); got != code {
+		t.Errorf("%s: exit code %d\n%s%s", line, got, out, log)
+	}
+	return out
+}
+
+func TestScaleCheckInVerdicts(t *testing.T) {
+	inv, total, found := withEngines(t), time.Duration(0), scale.Result{Readers: 7, Warning: "no room"}
+	inv.Variants = variants.All[:2]
+	inv.Stress = func(_ context.Context, cfg stress.Config) (*stress.Report, error) {
+		total += cfg.Budget
+		return &stress.Report{Cells: 1, Coverage: stress.Coverage{Ops: 1, Overlapped: 1}}, nil
+	}
+	inv.Scale = func(_ context.Context, cfg scale.Config) scale.Result {
+		total, found.Workers = total+cfg.Budget, cfg.Workers
+		found.Age++
+		return found
+	}
+	const check, run = "check -clock counter -quick ", oneSample + "-plots=false -check -workload "
+	inv.says(t, check, exit.OK,
+		"nor with 256 workers, 7 open readers and a reader 1 commits old. WARNING for rwmutex: no room")
+	inv.says(t, run+"ycsb-c/rows=1k/workers=300", exit.OK,
+		"nor with 300 workers, 7 open readers and a reader 3 commits old", "WARNING for sharded: no room")
+	if total != 17*time.Second {
+		t.Errorf("the checks got %v", total)
+	}
+	inv.says(t, check+"-threads 9,2", exit.OK, "nor with 9 workers")
+	found.Violation = "with some workers: wrong\n  in mine.go"
+	inv.says(t, check+"-workload txn", exit.OK, "Not checked: many workers and an old reader")
+	inv.says(t, run+"txn -o failed", exit.Failed, "contract violation by rwmutex: with some workers: wrong")
+	inv.says(t, check+"-variant sharded -save results", exit.Failed, "wrong in mine.go", "FAIL: contract violation")
+	inv.says(t, "report", exit.OK, "Excluded")
+}
+
+func TestOwnParametersFromRunToPlot(t *testing.T) {
+	inv := withEngines(t, "pipe", "pipe/workers=1", "pipe/workers=1000", "other/n=1", "other/n=2")
+	inv.says(t, oneSample+"-plots=false -variant other,PIPE,pipe/Workers=1,1k "+
+		"-workload ycsb-a/rows=1k/workers=2,3/flush=1us", exit.OK, "The flush waits before Commit")
+	r := loadRun(t, resultFile(t, "results"))
+	if len(r.Variants()) != 5 || r.AboutVariant("pipe/workers=1") != r.AboutVariant("pipe") {
+		t.Errorf("%q, %+v", r.Variants(), r.Designs)
+	}
+	inv.says(t, "plot -o a.csv -variant pipe/workers=1,1K", exit.OK)
+	contains(t, testfile.Read(t, "a.csv"), ",variant_workers", "pipe/workers=1000")
+	inv.says(t, oneSample+"-plots=false -o one -variant pipe,pipe/workers=1 -workload ycsb-a/rows=1k -threads 2,3",
+		exit.OK)
+	sweeps := scorecard.Sweeps(loadRun(t, resultFile(t, "one")))
+	if len(sweeps) != 2 || !slices.Equal(sweeps[0].Values(), []string{"default", "1"}) {
+		t.Errorf("%+v", sweeps)
+	}
+	inv.says(t, "check -variant pipe/workers=1 -workload session-txn -duration 1s -clock counter", exit.OK,
+		"pipe/workers=1: conformance suite")
+	inv.says(t, "check -variant other/n=3", exit.Usage, "choose one from xbench list")
+	withEngines(t, "epoch/block=4").says(t, "list", exit.Usage, "reserved for the built-in epoch")
+}
+
+func TestSkippedEngineComesFirst(t *testing.T) {
+	inv := withEngines(t, "pipe")
+	inv.Variants = append(inv.Variants, variants.Variant{Name: "bare", New: func() core.Manager {
+		return struct{ core.Manager }{variants.All[0].New()}
+	}})
+	out := inv.says(t, oneSample+"-plots=false -workload retain", exit.OK, "note: pipe is NOT MEASURED",
+		"plain calls: try -workload ycsb-a.", "core.Retainer: try -workload session-txn")
+	if !strings.HasPrefix(out, "pipe is NOT MEASURED") {
+		t.Error(out)
+	}
+	if out := inv.says(t, oneSample+"-plots=false -workload retain,session-txn", exit.OK); strings.Contains(out, "NOT") {
+		t.Error(out)
+	}
+}
+
+func TestSlowParametersAreAnnouncedOrRefused(t *testing.T) {
+	inv, now, step := withEngines(t, "pipe/flush=1ms", "pipe/slots=1"), time.Time{}, 10*time.Millisecond
+	inv.Now = func() time.Time { now = now.Add(step); return now }
+	inv.Measure = func(context.Context, harness.Config, *result.Recorder) ([]string, error) { return nil, nil }
+	const run = oneSample + "-plots=false -slices 10 "
+	inv.says(t, run+"-variant pipe -workload ycsb-a/workers=100", exit.OK, "far longer", "Expected duration: 2m4")
+	inv.says(t, run+"-variant rwmutex -workload ycsb-a/rows=10M", exit.OK, "far longer", "Expected duration: 5")
+	step = 20 * time.Millisecond
+	inv.says(t, run+"-variant pipe/slots=1 -workload ycsb-a", exit.OK, "Expected duration: 1s")
+	inv.says(t, run+"-variant pipe -workload ycsb-a", exit.Usage, "shorten the wait")
+	inv.says(t, "check -variant pipe", exit.Usage, "shorten the wait")
+}
