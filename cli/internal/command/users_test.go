@@ -111,7 +111,7 @@ func TestSlowParametersAreAnnouncedOrRefused(t *testing.T) {
 	inv.Measure = func(context.Context, harness.Config, *result.Recorder) ([]string, error) { return nil, nil }
 	const run = oneSample + "-plots=false -slices 10 "
 	inv.says(t, run+"-variant pipe -workload ycsb-a/workers=100", exit.OK, "far longer", "Expected duration: 2m4")
-	inv.says(t, run+"-variant rwmutex -workload ycsb-a/rows=10M", exit.OK, "far longer", "Expected duration: 5")
+	inv.says(t, run+"-variant rwmutex -workload ycsb-a/rows=10M", exit.OK, "far longer", "Expected duration: 2m4s")
 	step = 20 * time.Millisecond
 	inv.says(t, run+"-variant pipe/slots=1 -workload ycsb-a", exit.OK, "Expected duration: 1s")
 	inv.says(t, run+"-variant pipe -workload ycsb-a", exit.Usage, "shorten the wait")

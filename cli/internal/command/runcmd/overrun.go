@@ -14,7 +14,7 @@ import (
 
 // These estimates serve only the announced duration.
 const (
-	rowSetup, activeSetup = 500 * time.Nanosecond, 700 * time.Nanosecond // in each sample
+	rowSetup, activeSetup = 1250 * time.Nanosecond, 700 * time.Nanosecond // in each sample
 
 	// The commits that no budget limits: in the check, around an endurance run, and in each sample for each worker.
 	checkCommits, enduranceCommits, sampleCommits = 6_000, 30_000, 16
