@@ -19,7 +19,7 @@ type Lagger interface {
 //
 // The horizon should also advance if they all commit without a guard, all abort, or all only retain and release
 // a guard. The conformance suite warns if it does not. For a built-in variant with plain calls, that is a failure.
-// For a [SessionManager], the suite also only warns of a longer lag, of up to about a million commits.
+// For a [SessionManager], the suite also only warns of a longer lag, of up to a million commits or ten seconds.
 const MaxHorizonLag = 1 << 16
 
 // HorizonLags reports whether m is a [Lagger] whose horizon may lag.

@@ -17,13 +17,14 @@ type retaining struct {
 	keeps, latest   uint64
 	declares, wrong bool // it has HorizonLags; it ignores its readers
 	readers         []uint64
+	flush           time.Duration
 }
 
 func (e retaining) open() core.Manager { return core.SessionsOnly{Design: timestamp.Adapt(&e)} }
 
 func (e *retaining) HorizonLags() bool         { return e.declares }
 func (e *retaining) MaxOpen() int              { return 4 }
-func (e *retaining) Commit(apply func(uint64)) { e.latest++; apply(e.latest) }
+func (e *retaining) Commit(apply func(uint64)) { time.Sleep(e.flush); e.latest++; apply(e.latest) }
 func (e *retaining) StartRead() uint64         { e.readers = append(e.readers, e.latest); return e.latest }
 
 func (e *retaining) EndRead(ts uint64) {
@@ -46,8 +47,8 @@ func TestDeclaredLagOfAnEngineIsAWarning(t *testing.T) {
 		warning, failure string
 	}{
 		{retaining{keeps: 100_000, declares: true},
-			"only Retain and Release (further guarded commits until it catches up: 100000)", ""},
-		{retaining{keeps: mostFurther + 1, declares: true}, "", "nor after further commits"},
+			"only read (further commits with a reader until it caught up: 100000)", ""},
+		{retaining{keeps: 2 * mostFurther, declares: true}, "", "nor after 10s with 1049576 further commits"},
 		{retaining{keeps: 3}, "", "has not passed the mark"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -63,6 +64,16 @@ func TestDeclaredLagOfAnEngineIsAWarning(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestSlowCommitsLeaveALongLagUndecided(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began, slow := time.Now(), retaining{keeps: 100_000, declares: true, flush: 10 * time.Millisecond}
+		found := record("", sessionsOnlyLayers[0].checks[4], slow.open)
+		if !strings.Contains(found.lacks, "may not have tested it") || time.Since(began) > 15*time.Second {
+			t.Errorf("%+v after %v", found, time.Since(began))
+		}
+	})
 }
 
 func TestEngineWithFewTransactionsPasses(t *testing.T) {

@@ -64,7 +64,7 @@ type markTrial struct {
 	begun   []core.Xid
 	order   map[core.Xid]int // of the commits, from 1
 
-	stalls  []string // the calls beside which a lagging horizon has not advanced
+	stalls  []string // the mixes beside which a lagging horizon has not advanced
 	further int      // the most commits that it needed afterwards
 }
 
