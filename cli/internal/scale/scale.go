@@ -34,7 +34,7 @@ type Result struct {
 	Age              int // the commits that the oldest reader has outlasted
 
 	Violation string // its first line has the cause; "" if there is none
-	Blocked   bool   // a call has panicked or not returned
+	Blocked   bool   // a call has not returned
 	Warning   string // why there were fewer workers, if the manager has a limit that it does not declare
 }
 
@@ -168,7 +168,7 @@ func (p *phase) fail(text string) { p.report(finding{kind: unsafe, text: text}) 
 // catch is deferred by each goroutine.
 func (p *phase) catch() {
 	if cause := recover(); cause != nil {
-		p.report(finding{stuck, fmt.Sprint("panic: ", cause), stack.Current().Own().Lines()})
+		p.report(finding{unsafe, fmt.Sprint("panic: ", cause), stack.Current().Own().Lines()})
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xidlab/core"
@@ -138,7 +139,7 @@ func TestMutantsWithManyWorkers(t *testing.T) {
 		{ahead: true}: "whose commit was not called", {table: 200}: "panic: the table is full\n  in scale.(*pipeline)",
 	} {
 		got := check(t, m.New, 256, 8000)
-		if !strings.Contains(got.Violation, want) || m.ring == 0 && got.Blocked != (m.table > 0) {
+		if !strings.Contains(got.Violation, want) || m.ring == 0 && got.Blocked {
 			t.Errorf("%+v: %+v", m, got)
 		}
 	}
@@ -198,6 +199,43 @@ func TestOldReaderEndsWhenTheHeapHasGrown(t *testing.T) {
 	if p, found := perform(t.Context(), cfg, (*phase).oldReader); found.kind != nothing || p.age.Load() != 3*heapEvery {
 		t.Errorf("%+v after %d commits", found, p.age.Load())
 	}
+}
+
+func TestBlockedCall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		never, opened := make(chan struct{}), 0
+		defer close(never)
+		got := Run(t.Context(), Config{Workers: 2, Commits: 1, Patience: time.Second, New: func() core.Manager {
+			if opened++; opened > 1 {
+				<-never
+			}
+			return mutant{}.New()
+		}})
+		if !got.Blocked || !strings.Contains(got.Violation, "no result after 1s") {
+			t.Errorf("%+v", got)
+		}
+	})
+}
+
+func TestSlowQueueTakesNoMoreCommits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := &workers{phase: new(phase), began: time.Now()}
+		for range 2 {
+			w.enqueue()
+			w.called.Add(1)
+			time.Sleep(longestQueue * 3 / 4)
+		}
+		var got []bool
+		for _, step := range []func(){
+			func() {}, func() { w.returned.Add(1) }, func() { w.stop.Store(true) }, func() { w.returned.Add(1) },
+		} {
+			step()
+			got = append(got, w.congested())
+		}
+		if !slices.Equal(got, []bool{true, false, true, false}) {
+			t.Error(got)
+		}
+	})
 }
 
 func TestEachWorkerCommitsWithoutTime(t *testing.T) {

@@ -15,16 +15,20 @@ const freeRounds, stalledRounds = 8, 4
 //
 // On few CPUs, commits hardly ever queue up by chance. So one of them regularly stalls before it stamps its row, as a
 // slow write does. The others then queue behind it or overtake it. The first worker only reads, so that new readers
-// arrive meanwhile. No worker waits for another one's call to return, because a manager may block any call for a while.
+// arrive meanwhile. No worker waits for another one's Open or Retain, because a full table may block those.
 type workers struct {
 	*phase
 	latest    []atomic.Pointer[version] // of each worker
 	stalled   atomic.Pointer[version]   // the latest that has stalled
 	nextStall atomic.Int64              // in calls of Commit
+
+	began    time.Time
+	enqueued atomic.Int64
+	times    [2048]atomic.Int64 // since began, of the latest calls of enqueue
 }
 
 func (p *phase) manyWorkers() {
-	w := &workers{phase: p, latest: make([]atomic.Pointer[version], p.Workers)}
+	w := &workers{phase: p, began: time.Now(), latest: make([]atomic.Pointer[version], p.Workers)}
 	var started, ended sync.WaitGroup
 	started.Add(p.Workers)
 	begin := make(chan struct{})
@@ -58,6 +62,7 @@ func (w *workers) work(i int, begin <-chan struct{}) {
 			r.lookup(s.write(func(v *version) {
 				w.latest[i].Store(v)
 				runtime.Gosched()
+				w.enqueue()
 			}))
 		}
 		if rng.IntN(16) == 0 {
@@ -67,6 +72,25 @@ func (w *workers) work(i int, begin <-chan struct{}) {
 	}
 	r.endRead()
 	s.disconnect()
+}
+
+// longestQueue limits the queue of a manager whose waiting commits spin. Each of them uses up a time slice, so
+// hundreds would need minutes to end. Commits that block or yield all join the queue in far less time.
+const longestQueue = 100 * time.Millisecond
+
+// enqueue precedes each Commit. A phase that ends by count does not depend on the time.
+func (w *workers) enqueue() {
+	for w.Commits == 0 && w.congested() && w.found.Load() == nil {
+		time.Sleep(time.Millisecond)
+	}
+	w.times[(w.enqueued.Add(1)-1)%int64(len(w.times))].Store(int64(time.Since(w.began)))
+}
+
+// congested reports whether the running commits must end first. A race here only delays or admits one commit.
+func (w *workers) congested() bool {
+	returned := w.returned.Load()
+	oldest := time.Duration(w.times[returned%int64(len(w.times))].Load())
+	return w.called.Load() > returned && (w.stop.Load() || time.Since(w.began)-oldest > longestQueue)
 }
 
 // delay runs inside each Commit that writes a stamp back.

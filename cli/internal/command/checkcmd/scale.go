@@ -104,7 +104,7 @@ func Warnings(variant string, suite *coretest.Report, r scale.Result) (sentences
 		}
 	}
 	if r.Warning != "" {
-		add(r.Warning + "; declare the limit with the method MaxOpen() int")
+		add(r.Warning + "; enlarge its table, or measure the store with fewer workers")
 	}
 	return sentences
 }
