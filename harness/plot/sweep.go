@@ -152,6 +152,13 @@ func (d *drawing) lineLooks(sweeps []scorecard.Sweep) map[string]look {
 			lines = append(lines, line)
 		}
 	}
+	for _, w := range sweeps {
+		for _, p := range w.Points {
+			if !slices.Contains(lines, p.Line) { // that of a user's defaults
+				lines = append(lines, p.Line)
+			}
+		}
+	}
 	if !d.page {
 		return assignLooks(lines)
 	}

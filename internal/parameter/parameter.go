@@ -25,7 +25,9 @@ const (
 	Bool     // 0 or 1
 )
 
-var kindNames = [...]string{"a whole number", "a power of two", "a number", "a duration such as 100us", "true or false"}
+var kindNames = [...]string{
+	"a whole number such as 64, 10k or 1M", "a power of two", "a number", "a duration such as 100us", "true or false",
+}
 
 // A Spec describes one parameter.
 type Spec struct {

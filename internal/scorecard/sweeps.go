@@ -113,7 +113,7 @@ func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
 					_, p.Value = parameter.Cut(parameter.Complete(p.Variant, specs), key)
 					sets := func(v string) bool { line, x := parameter.Cut(v, key); return line == p.Line && x != "" }
 					if p.Value == "" && slices.ContainsFunc(r.Variants(), sets) { // a user's default is not known
-						p.Value = "default"
+						p.Line += " (default)"
 					}
 				}
 				list[i].add(p, b.Entries[p.Variant].Row, specs)

@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -63,9 +64,20 @@ func TestScaleCheckInVerdicts(t *testing.T) {
 	inv.says(t, check+"-threads 9,2", exit.OK, "nor with 9 workers")
 	found.Violation = "with some workers: wrong\n  in mine.go"
 	inv.says(t, check+"-workload txn", exit.OK, "Not checked: many workers and an old reader")
-	inv.says(t, run+"txn -o failed", exit.Failed, "contract violation by rwmutex: with some workers: wrong")
+	for _, found.Blocked = range []bool{false, true} {
+		dir := fmt.Sprint(found.Blocked)
+		inv.says(t, run+"txn -variant rwmutex -o "+dir, exit.Failed, "violation by rwmutex: with some workers: wrong")
+		r, want := loadRun(t, resultFile(t, dir)), result.Check{Variant: "rwmutex", Operations: 1, Workers: 256,
+			Readers: 7, ReaderAge: found.Age, Violation: "with some workers: wrong", Blocked: found.Blocked}
+		if r.Checks[0] != want || (len(r.Measured()) == 0) != found.Blocked {
+			t.Errorf("%+v, and %d cases", r.Checks, len(r.Measured()))
+		}
+	}
 	inv.says(t, check+"-variant sharded -save results", exit.Failed, "wrong in mine.go", "FAIL: contract violation")
 	inv.says(t, "report", exit.OK, "Excluded")
+	inv.says(t, check+"-variant sharded -save saved", exit.Failed)
+	contains(t, strings.Join(strings.Fields(testfile.Read(t, resultFile(t, "saved"))), ""),
+		fmt.Sprint(`"workers":256,"readers":7,"reader_age":`, found.Age), "sharded:noroom")
 }
 
 func TestOwnParametersFromRunToPlot(t *testing.T) {
@@ -78,10 +90,10 @@ func TestOwnParametersFromRunToPlot(t *testing.T) {
 	}
 	inv.says(t, "plot -o a.csv -variant pipe/workers=1,1K", exit.OK)
 	contains(t, testfile.Read(t, "a.csv"), ",variant_workers", "pipe/workers=1000")
-	inv.says(t, oneSample+"-plots=false -o one -variant pipe,pipe/workers=1 -workload ycsb-a/rows=1k -threads 2,3",
+	inv.says(t, oneSample+"-plots=false -o one -variant pipe,pipe/workers=1,1k -workload ycsb-a/rows=1k -threads 2,3",
 		exit.OK)
 	sweeps := scorecard.Sweeps(loadRun(t, resultFile(t, "one")))
-	if len(sweeps) != 2 || !slices.Equal(sweeps[0].Values(), []string{"default", "1"}) {
+	if len(sweeps) != 2 || len(sweeps[0].Values()) != 2 || sweeps[0].Points[0].Line != "pipe (default)" {
 		t.Errorf("%+v", sweeps)
 	}
 	inv.says(t, "check -variant pipe/workers=1 -workload session-txn -duration 1s -clock counter", exit.OK,
@@ -111,7 +123,7 @@ func TestSlowParametersAreAnnouncedOrRefused(t *testing.T) {
 	inv.Measure = func(context.Context, harness.Config, *result.Recorder) ([]string, error) { return nil, nil }
 	const run = oneSample + "-plots=false -slices 10 "
 	inv.says(t, run+"-variant pipe -workload ycsb-a/workers=100", exit.OK, "far longer", "Expected duration: 2m4")
-	inv.says(t, run+"-variant rwmutex -workload ycsb-a/rows=10M", exit.OK, "far longer", "Expected duration: 2m4s")
+	inv.says(t, run+"-variant rwmutex -workload ycsb-a/rows=10M", exit.OK, "far longer", "Expected duration: 2m5s")
 	step = 20 * time.Millisecond
 	inv.says(t, run+"-variant pipe/slots=1 -workload ycsb-a", exit.OK, "Expected duration: 1s")
 	inv.says(t, run+"-variant pipe -workload ycsb-a", exit.Usage, "shorten the wait")
