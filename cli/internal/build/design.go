@@ -10,10 +10,10 @@ import (
 	"path"
 	"path/filepath"
 
-	"xidlab/internal/parameter"
-
 	"golang.org/x/mod/module"
 	"golang.org/x/tools/go/packages"
+
+	"xidlab/internal/parameter"
 )
 
 // A Design is a user's package whose New function returns a manager.

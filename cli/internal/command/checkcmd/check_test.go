@@ -10,8 +10,10 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/core/coretest"
+	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
@@ -149,6 +151,15 @@ func TestVerdictRepeatsEachWarning(t *testing.T) {
 	suite := conformance{"a": {Warnings: []coretest.Failure{{Text: "one"}, {Text: "two"}}}}
 	commandtest.Contains(t, checkVerdict([]variants.Variant{{Name: "a"}}, nil, suite, nil, nil, 0, nil),
 		"PASS: ", ". WARNING for a: one. WARNING for a: two. Not checked: ")
+}
+
+func TestVerdictNamesASkippedScaleCheck(t *testing.T) {
+	for r, skipped := range map[scale.Result]bool{{}: true, {Workers: 2}: false} {
+		line := checkVerdict([]variants.Variant{{Name: "a"}}, nil, nil, scaleResults{"a": r}, nil, 0, harness.ErrBroken)
+		if strings.Contains(line, "many workers") != skipped {
+			t.Error(line)
+		}
+	}
 }
 
 func TestPanicIsNotOfferedAsAReplay(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/core/coretest"
 	"xidlab/harness/stress"
@@ -68,7 +69,7 @@ func checkVerdict(
 	if left > 0 {
 		omitted = append(omitted, format.Plural(left, "recording")+" (raise -duration)")
 	}
-	if len(scaled) == 0 {
+	if slices.ContainsFunc(subjects, func(v variants.Variant) bool { return scaled[v.Name] == scale.Result{} }) {
 		omitted = append(omitted, "many workers and an old reader")
 	}
 	omitted = append(omitted, "rare schedules and data races (xbench explore)", "isolation (-isolation)")
