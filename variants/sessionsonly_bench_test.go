@@ -17,12 +17,12 @@ func horizonOf(m core.Manager) func() {
 	return func() { r.OldestRequired() }
 }
 
-// BenchmarkChoosing measures what many connections and a long reader cost each design; see docs/choosing.md.
+// BenchmarkChoosing measures what many connections cost each design; see docs/choosing.md.
 func BenchmarkChoosing(b *testing.B) {
-	const sessions, transactions = 10_000, 1 << 21
+	const sessions = 10_000
 	for _, v := range slices.Concat(All, SessionsOnly) {
 		b.Run("variant="+v.Name, func(b *testing.B) {
-			var idle, held []float64
+			var idle []float64
 			for b.Loop() {
 				m := v.New()
 				horizon, all := horizonOf(m), make([]core.Session, sessions)
@@ -37,23 +37,12 @@ func BenchmarkChoosing(b *testing.B) {
 				}
 				horizon()
 				idle = append(idle, timeAfterGC(500, func(int) { write(all[0]); horizon() }))
-
-				for _, s := range all[2:] {
+				for _, s := range all {
 					s.Close()
 				}
-				retain(all[1])
-				before := liveHeap()
-				for i := range transactions {
-					if write(all[0]); i%4096 == 0 {
-						horizon()
-					}
-				}
-				held = append(held, max(liveHeap()-before, 0)/transactions)
-				all[1].Close()
 			}
 			b.ReportMetric(0, "ns/op") // suppresses the column
 			b.ReportMetric(median(idle), "ns/horizon")
-			b.ReportMetric(median(held), "held-B/txn")
 		})
 	}
 }
