@@ -39,7 +39,7 @@ func TestAccesses(t *testing.T) {
 		}, "2 updates, 0 stores, 3 reads"},
 		{"Status, decided", 64, func(m *Manager, s core.Snapshot) { m.Status(2) }, "0 updates, 0 stores, 3 reads"},
 		{"AllocateCommitted", 64, func(m *Manager, s core.Snapshot) { m.AllocateCommitted() }, "1 updates, 1 stores, 3 reads"},
-		{"Begin, Rollback", 64, func(m *Manager, s core.Snapshot) { _ = m.Rollback(m.Begin()) }, "3 updates, 1 stores, 6 reads"},
+		{"Begin, Rollback", 64, func(m *Manager, s core.Snapshot) { _ = m.Rollback(m.Begin()) }, "2 updates, 1 stores, 5 reads"},
 		{"OldestActive", 64, func(m *Manager, s core.Snapshot) { m.OldestActive() }, "0 updates, 0 stores, 5 reads"},
 		{"Retain, Release", 64, func(m *Manager, s core.Snapshot) { m.Retain(core.None).Release() }, "3 updates, 1 stores, 12 reads"},
 		{"Begin, Commit of a session", 64, func(*Manager, core.Snapshot) { _, _ = conn.Begin(); _ = conn.Commit() }, "2 updates, 1 stores, 4 reads"},

@@ -25,14 +25,14 @@ func (m *Manager) Commit(x core.Xid) error {
 	return m.finishSlow("commit", x, status.Committed)
 }
 
-// Rollback aborts x, at the cost of a Commit and one more CAS of the status word (I21). An abort obtains a CSN too, so
-// that a snapshot can tell which transactions were in progress when it was taken.
+// Rollback aborts x, at the cost of a Commit. If a reader has pushed x, it needs one more CAS (I21). An abort obtains a
+// CSN too, so that a snapshot can tell which transactions were in progress when it was taken.
 func (m *Manager) Rollback(x core.Xid) error {
-	if s := m.log.Cached(x); s.Has(x) { // the usual case of finish, as in Commit
+	if s := m.log.Cached(x); s.Has(x) {
 		c := m.log.Cell(s, x)
-		w := status.Word(c.Load())
-		if w.State() == status.InProgress && !s.Reused() && c.CompareAndSwap(uint64(w), uint64(w.Finishing())) { // I21
-			if _, ok := status.Decide(c, w.Finishing(), status.Aborted, &m.clock); ok {
+		// I21: only this word needs no Finishing. I13: a reused array has a higher bound in every word.
+		if w := status.Word(c.Load()); w == s.Initial().Begun() {
+			if _, ok := status.Decide(c, w, status.Aborted, &m.clock); ok {
 				return nil
 			}
 		}

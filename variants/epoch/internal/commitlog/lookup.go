@@ -120,8 +120,13 @@ func (l *Log) tooOld() error {
 
 // RolledBack reports whether x, the owner of the snapshot at csn, has aborted.
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
-	if s, c := d.Recent(x); c != nil && status.Word(c.Load()).Open() && !s.reused.Load() {
-		return false, nil // I21: no abort has its CSN yet, so no push is needed
+	if s, c := d.Recent(x); c != nil {
+		if w := status.Word(c.Load()); w.Open() && !s.reused.Load() {
+			// I21: once the word was pushed, no abort that can succeed has its CSN yet. Any push will do for that.
+			if w != s.initial.Begun() || w.CSN() < csn && d.log.words.Push(c, w, csn) {
+				return false, nil
+			}
+		}
 	}
 	return d.rolledBackSlow(x, csn)
 }

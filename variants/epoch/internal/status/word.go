@@ -19,8 +19,8 @@
 // a transaction therefore changes its state to Finishing before it obtains its CSN. Readers push such a word as usual,
 // so still nobody waits.
 //
-//	I21 An abort never replaces an InProgress word. So a snapshot that finds its owner's word
-//	    InProgress or Watched answers "not aborted" without a push.
+//	I21 An abort replaces an InProgress word only if no reader has pushed it. So a snapshot that finds its
+//	    owner's word pushed, and InProgress or Watched, answers "not aborted" without another push.
 //	I22 Neither a commit nor an abort replaces a Watched word. So a snapshot that finds a word
 //	    Watched answers "invisible" without a push.
 //
@@ -80,6 +80,7 @@ func (w Word) Running() bool { return uint32(1<<InProgress|1<<Registered|1<<Watc
 func (w Word) Open() bool { return w.State() == InProgress || w.State() == Watched }
 
 // NeedsFinishing reports whether w must become Finishing before a CSN is obtained for this outcome (I21, I22).
+// It assumes that w was pushed.
 func (w Word) NeedsFinishing(outcome State) bool {
 	return w.State() == Watched || w.State() == InProgress && outcome == Aborted
 }

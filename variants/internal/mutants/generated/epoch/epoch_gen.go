@@ -285,20 +285,15 @@ func (m *Manager) Commit(x core.Xid) error {
 func (m *Manager) Rollback(x core.Xid) error {
 	if s := m.log.Cached(x); s.Has(x) {
 		c := m.log.Cell(s, x)
-		w := status.Word(c.Load())
-		if fault.On == "epoch/fast-rollback-trusts-reused" && (w.State() == status.InProgress && c.CompareAndSwap(uint64(w), uint64(w.Finishing()))) ||
-			fault.On != "epoch/fast-rollback-trusts-reused" && (fault.On == "epoch/abort-unannounced" && (w.State() == status.InProgress && !s.Reused()) ||
-				fault.On != "epoch/abort-unannounced" && (w.State() == status.InProgress && !s.Reused() && c.CompareAndSwap(uint64(w), uint64(w.Finishing())))) {
+		if w := status.Word(c.Load()); fault.On == "epoch/fast-rollback-trusts-reused" && (w.State() == status.InProgress) ||
+			fault.On != "epoch/fast-rollback-trusts-reused" && (fault.On == "epoch/abort-unannounced" && (w.State() == status.InProgress) ||
+				fault.On != "epoch/abort-unannounced" && (w == s.Initial().Begun())) {
 			if fault.On == "epoch/fast-rollback-overwrites" {
 				if c.Store(uint64(status.New(status.Aborted, m.clock.Obtain()))); true {
 					return nil
 				}
-			} else if fault.On == "epoch/abort-unannounced" {
-				if _, ok := status.Decide(c, w, status.Aborted, &m.clock); ok {
-					return nil
-				}
 			} else {
-				if _, ok := status.Decide(c, w.Finishing(), status.Aborted, &m.clock); ok {
+				if _, ok := status.Decide(c, w, status.Aborted, &m.clock); ok {
 					return nil
 				}
 			}
@@ -2098,4 +2093,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0xad441f6e64ee9846
+const Edits = 0xf3ca2ae92757a5cf

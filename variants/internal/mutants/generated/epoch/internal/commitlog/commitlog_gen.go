@@ -2251,13 +2251,13 @@ func (l *Log) tooOld() error {
 }
 
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
-	if fault.On == "epoch/fast-owner-trusts-reused" {
-		if _, c := d.Recent(x); c != nil && status.Word(c.Load()).Open() {
-			return false, nil
-		}
-	} else {
-		if s, c := d.Recent(x); c != nil && status.Word(c.Load()).Open() && !s.reused.Load() {
-			return false, nil
+	if s, c := d.Recent(x); c != nil {
+		if w := status.Word(c.Load()); fault.On == "epoch/fast-owner-trusts-reused" && (w.Open()) ||
+			fault.On != "epoch/fast-owner-trusts-reused" && (w.Open() && !s.reused.Load()) {
+			if fault.On == "epoch/fast-owner-unpushed" && (true) ||
+				fault.On != "epoch/fast-owner-unpushed" && (w != s.initial.Begun() || w.CSN() < csn && d.log.words.Push(c, w, csn)) {
+				return false, nil
+			}
 		}
 	}
 	return d.rolledBackSlow(x, csn)
