@@ -28,7 +28,7 @@ type Load struct {
 	zipf             float64
 	workers, readers int
 	flush, hold      time.Duration
-	scan             bool
+	scan, hints      bool
 	single           bool               // a batch is one transaction
 	operations       func() []operation // drawn once; each worker starts at a random position
 }
@@ -53,7 +53,7 @@ func (f preset) with(named parameter.Values) *Load {
 		preset: f, named: named, rows: int(p["rows"]), length: int(p["ops"]),
 		updates: 100 - p["reads"], aborts: p["aborts"], zipf: p["skew"],
 		workers: int(p["workers"]), readers: int(p["readers"]), flush: time.Duration(p["flush"]),
-		hold: time.Duration(p["hold"]), scan: p["scan"] != 0,
+		hold: time.Duration(p["hold"]), scan: p["scan"] != 0, hints: p["hints"] != 0,
 	}
 	l.single = l.flush > 0 // several flushes could outlast a sample
 	l.operations = sync.OnceValue(l.draw)

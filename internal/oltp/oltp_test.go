@@ -164,8 +164,12 @@ func (m *hinting) Sequences(of core.Sequencer) bool { return of == m }
 func (m *hinting) OldestCSN() uint64 { m.asked++; return m.Manager.OldestCSN() }
 
 func TestTheStoreUsesHints(t *testing.T) {
-	m := &hinting{Manager: epoch.New()}
-	if _, err := drive(All(MinRows)[0], m, 1); err != nil || m.asked == 0 {
-		t.Errorf("%d requests, %v", m.asked, err)
+	for load, want := range map[*Load]bool{
+		All(MinRows)[0]: true, small(t, "tpc-b/hints=true"): true, small(t, "ycsb-a/hints=false"): false,
+	} {
+		m := &hinting{Manager: epoch.New()}
+		if _, err := drive(load, m, 1); err != nil || (m.asked > 0) != want {
+			t.Errorf("%s: %d requests, %v", load.Name(), m.asked, err)
+		}
 	}
 }

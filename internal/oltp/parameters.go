@@ -57,6 +57,7 @@ func (f preset) Parameters() []parameter.Spec {
 		{Key: "hold", Kind: parameter.Duration, Max: float64(time.Hour),
 			About: "time for which one reader stays open", Note: "; also the length of a sample"},
 		{Key: "scan", Kind: parameter.Bool, Max: 1, About: "the reader of hold scans the tables"},
+		{Key: "hints", Kind: parameter.Bool, Max: 1, Default: 1, About: "a commit notes its CSN in its rows"},
 	}
 }
 

@@ -84,7 +84,8 @@ func TestLongReadersHoldTheVacuumBack(t *testing.T) {
 
 func TestMixRunsOnEveryVariant(t *testing.T) {
 	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
-		for _, name := range []string{"ycsb-a/aborts=20/readers=8", "tpc-b/reads=50/skew=1/flush=1us"} {
+		for _, name := range []string{"ycsb-a/aborts=20/readers=8", "tpc-b/reads=50/skew=1/flush=1us",
+			"ycsb-a/aborts=20/hints=false"} {
 			if _, err := drive(small(t, name), v.New(), 8); err != nil {
 				t.Errorf("%s on %s: %v", name, v.Name, err)
 			}
