@@ -106,7 +106,8 @@ func VersionCommand(inv *base.Invocation) *ffcli.Command {
 		LongHelp: "EXAMPLES\n  xbench version",
 		FlagSet:  flagset.New("version", &inv.Help),
 		Exec: flagset.NoArguments(func(context.Context) error {
-			_, err := fmt.Fprintf(inv.Out, "xbench %s, %s, result schema %d\n", build.Version(), runtime.Version(), result.Schema)
+			_, err := fmt.Fprintf(inv.Out, "xbench %s, %s, result schema %d, release %s\n",
+				build.Version(), runtime.Version(), result.Schema, build.Release)
 			return err
 		}),
 	}
