@@ -1,17 +1,26 @@
 package report
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"xidlab/harness/report/sample"
+	"xidlab/harness/result"
 )
 
 func TestSizeAndOrder(t *testing.T) {
 	paper, err := Find("../../results/paper")
 	if err != nil {
 		t.Fatal(err)
+	}
+	// No stored run replaces another, so the report has the same files in whatever order they were measured.
+	stored, err := result.List(filepath.Dir(paper[0].Path))
+	reversed := slices.Clone(paper)
+	slices.Reverse(reversed)
+	if kept := len(Current(reversed)); err != nil || len(paper) != len(stored) || kept != len(stored) {
+		t.Errorf("the report takes %d of %d files, and %d in reverse order (%v)", len(paper), len(stored), kept, err)
 	}
 	large := append(slices.DeleteFunc(slices.Clone(paper), func(f File) bool { return f.Run != nil }), File{Run: sample.Large()})
 	for name, files := range map[string][]File{"the paper": paper, "ten variants on 192 CPUs": large} {

@@ -97,8 +97,8 @@ func Current(files []File) (current []File) {
 
 func (f File) sameKind(other File) bool { return f.kind() == other.kind() }
 
-// replacedBy reports whether a newer file makes f redundant. An interrupted run, a
-// subset or a run in a less representative mode does not.
+// replacedBy reports whether a newer file makes f redundant. An interrupted run, a subset, a run in a less
+// representative mode or one without the counters of f does not.
 func (f File) replacedBy(newer File) bool {
 	if !f.sameKind(newer) || f.Run == nil {
 		return f.sameKind(newer)
@@ -107,6 +107,9 @@ func (f File) replacedBy(newer File) bool {
 		return false
 	}
 	if !coversStages(newer.Run, f.Run) || len(openViolations(f, []File{newer})) > 0 {
+		return false
+	}
+	if hasCounters(f.Run) && !hasCounters(newer.Run) {
 		return false
 	}
 	rows := newer.Run.Headline()
@@ -120,6 +123,10 @@ func (f File) replacedBy(newer File) bool {
 		}
 	}
 	return true
+}
+
+func hasCounters(r *result.Run) bool {
+	return slices.ContainsFunc(r.Rows, func(row result.Row) bool { return len(row.Counters) > 0 })
 }
 
 // IsFolder reports whether path is a folder.
