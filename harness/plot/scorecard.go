@@ -3,6 +3,7 @@ package plot
 import (
 	"slices"
 
+	"xidlab/internal/format"
 	"xidlab/internal/scorecard"
 )
 
@@ -57,8 +58,27 @@ func (d *drawing) scorecard() []*Chart {
 	}
 	d.caption(c, "Whiskers: 95 % confidence interval, if there are enough samples.")
 	if over == bestOther {
-		c.caveat(oneDesign)
+		c.caveat(oneDesign + absentRivals(card))
 	}
 	c.caveat(card.Method())
 	return c.dotted("setting")
+}
+
+// absentRivals names the variants that a measured setting lacks, because the best other design may be among them.
+func absentRivals(card *scorecard.Card) (sentences string) {
+	for s := range scorecard.Settings {
+		var absent []string
+		measured := false
+		for _, l := range card.Lines {
+			if l.Speedups[s].N > 0 {
+				measured = true
+			} else if !l.Failed {
+				absent = append(absent, l.Variant)
+			}
+		}
+		if measured && len(absent) > 0 {
+			sentences += ` The group "` + s.Phrase() + `" lacks ` + format.List(absent, "and") + "."
+		}
+	}
+	return sentences
 }
