@@ -152,6 +152,37 @@ func TestCallsOfATransaction(t *testing.T) {
 	}
 }
 
+// A sequencingSpy also has CSNs, a list of guards and pins. Its CSNs are 0, which allows the store nothing.
+type sequencingSpy struct {
+	*spy
+	core.Pinner
+}
+
+func (s sequencingSpy) Sequences(core.Sequencer) bool           { return true }
+func (s sequencingSpy) Lists(core.GuardLister) bool             { return true }
+func (s sequencingSpy) CommitCSN(core.Session, core.Xid) uint64 { s.note("CommitCSN"); return 0 }
+func (s sequencingSpy) OldestCSN() uint64                       { s.note("OldestCSN"); return 0 }
+func (s sequencingSpy) GuardCSNs() ([]uint64, uint64)           { s.note("GuardCSNs"); return nil, 0 }
+func (s sequencingSpy) OldestPinned() (core.Xid, bool)          { return s.note("OldestPinned").OldestPinned() }
+
+func TestCallsWithHints(t *testing.T) {
+	for intervals, listing := range map[bool]string{false: "", true: "GuardCSNs OldestPinned "} {
+		s := newSpied(t)
+		s.store = Open[int](sequencingSpy{s.spy, s.m}, Options{Stripes: 2, Hints: true, Intervals: intervals})
+		s.expect("a reader", "Retain Release", func() { s.must(s.writing(Snapshot, 0).Commit()) })
+		s.expect("a rollback", "Retain Begin Rollback Release", func() { s.must(s.writing(Snapshot, 50).Rollback()) })
+		for pass := range 9 {
+			s.expect("a writer", "Retain Begin Commit CommitCSN Release",
+				func() { s.must(s.writing(Snapshot, 50).Commit()) })
+			want := "OldestRequired Retain OldestCSN OldestPinned " + listing + "Release"
+			if pass%8 == 0 {
+				want += " PruneAborted"
+			}
+			s.expect("a vacuum", want, func() { s.store.Vacuum() })
+		}
+	}
+}
+
 // An opener is a spy with sessions. It records a session's call as "s.Begin", and so on.
 type opener struct{ *spy }
 
