@@ -11,6 +11,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
+	"xidlab/harness/result"
 	"xidlab/internal/format"
 )
 
@@ -62,7 +63,7 @@ func (e *engine) caption(kind, name, words string) string {
 // exhibitVerbs are those that make figures and tables, and refer to them.
 func exhibitVerbs() map[string]verb {
 	return map[string]verb{
-		"figure": {`figure CHART "CAPTION" [in=main]`, (*engine).figure},
+		"figure": {`figure CHART "CAPTION" [in=main] [variants=A,B]`, (*engine).figure},
 		"table":  {`table NAME "CAPTION"`, (*engine).table},
 		"interleaving": {`interleaving MUTANT "CAPTION"`, func(e *engine, c *call, _ style) (value, error) {
 			if err := c.want("a mutant", "a caption"); err != nil {
@@ -120,8 +121,15 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 		return value{}, err
 	}
 	var charts []*plot.Chart
+	variants := c.opt("variants")
 	if f.run != nil {
-		charts = plot.Charts(f.run)
+		run, err := withOnly(f.run, variants)
+		if err != nil {
+			return value{}, err
+		}
+		charts = plot.Charts(run)
+	} else if variants != "" {
+		return value{}, fmt.Errorf("%s is not a benchmark run, so leave out variants", f.path)
 	} else {
 		charts = plot.Predicted(f.evidence, nil)
 	}
@@ -135,7 +143,10 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 		if in != "main" && in != "predict" && !slices.Contains(strings.Split(name, "-"), in) {
 			file += "-" + in
 		}
-		key := in + " " + name
+		if variants != "" {
+			file += "-" + strings.NewReplacer(",", "-", "/", "-").Replace(variants)
+		}
+		key := in + " " + file
 		if e.charts[key] == nil {
 			if chart.Kind == "sweep" { // as xbench plot draws it into a single file
 				chart, _ = chart.Slide()
@@ -149,6 +160,20 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 		return value{text: e.picture(e.charts[key].path, chart.Alt(), name, c.args[1]), block: true, from: []string{f.path}}, nil
 	}
 	return value{}, unknown("chart of "+f.path, name, there)
+}
+
+// withOnly returns the part of r that has the variants of a list with commas. An empty list selects all.
+func withOnly(r *result.Run, list string) (*result.Run, error) {
+	if list == "" {
+		return r, nil
+	}
+	wanted := strings.Split(list, ",")
+	for _, v := range wanted {
+		if !slices.Contains(r.Variants(), v) {
+			return nil, unknown("variant", v, r.Variants())
+		}
+	}
+	return r.Without(slices.DeleteFunc(r.Variants(), func(v string) bool { return slices.Contains(wanted, v) })), nil
 }
 
 // picture is an image and its caption.
