@@ -36,14 +36,18 @@ const (
 	oneLayout                   // only the overview has
 	noFoldedPlots               // and folded sections have only the tables
 	noTooltips                  // and no point has a tooltip, and only the opening plot has a narrow layout
+	fewPlots                    // and a section has only the tables after its first mostPlots plots
 )
+
+const mostPlots = 12
 
 // tooltip matches what a plot has for one point. The plot's table says the same.
 var tooltip = regexp.MustCompile(`<circle class="pt [^>]*><title>[^<]*</title></circle>\n`)
 
 // WriteHTML writes the report as one file that needs no network. The page's only script lets the
 // reader save plots. If the page exceeds 1.5 MB, WriteHTML omits first the alternative scales and
-// layouts of the plots, then the plots of collapsed sections, and then the tooltips.
+// layouts of the plots, then the plots of collapsed sections, then the tooltips, and at last the
+// later plots of long sections.
 func WriteHTML(w io.Writer, r *Report) error {
 	drawn := map[*Figure]drawing{}
 	for level := fullDetail; ; level++ {
@@ -51,10 +55,10 @@ func WriteHTML(w io.Writer, r *Report) error {
 		if err != nil {
 			return fmt.Errorf("report: %w", err)
 		}
-		if level == noTooltips {
+		if level >= noTooltips {
 			html = tooltip.ReplaceAll(html, nil)
 		}
-		if len(html) <= mostHTML || level == noTooltips {
+		if len(html) <= mostHTML || level == fewPlots {
 			_, err = w.Write(html)
 			return err
 		}
@@ -65,7 +69,7 @@ func WriteHTML(w io.Writer, r *Report) error {
 func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) {
 	draw := func(f *Figure) (drawing, error) {
 		folded := slices.ContainsFunc(r.Sections, func(s *Section) bool { return s.Folded && slices.Contains(s.Blocks, Block(f)) })
-		if folded && level >= noFoldedPlots {
+		if folded && level >= noFoldedPlots || level >= fewPlots && plotsBefore(r, f) >= mostPlots {
 			return drawing{}, nil
 		}
 		overview := f == r.Overview && (r.Scorecard == nil || level < noTooltips)
@@ -104,6 +108,18 @@ func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) 
 		ScriptHash string
 	}{r, template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
 	return b.Bytes(), err
+}
+
+// plotsBefore counts the plots that precede f in its section.
+func plotsBefore(r *Report, f *Figure) (n int) {
+	for _, s := range r.Sections {
+		for _, b := range s.Blocks[:max(slices.Index(s.Blocks, Block(f)), 0)] {
+			if _, ok := b.(*Figure); ok {
+				n++
+			}
+		}
+	}
+	return n
 }
 
 // hiding are the rules that hide a design wherever it is shown: its lines and labels

@@ -62,3 +62,25 @@ func TestOmittedPlotNamesItsCommand(t *testing.T) {
 		t.Error("want the plots of open sections, and commands for those of folded sections")
 	}
 }
+
+func TestOnlyTheLastLevelShortensASection(t *testing.T) {
+	run := sample.Run(sample.Work{Workload: "txn", Threads: 1, Times: map[string]float64{"rwmutex": 40, "epoch": 20}})
+	r, err := New([]File{{Run: run}}, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.Sections = nil
+	for _, plots := range []int{2, mostPlots + 3} {
+		s := &Section{Blocks: []Block{&Table{}}}
+		for range plots {
+			s.Blocks = append(s.Blocks, new(*r.Overview))
+		}
+		r.Sections = append(r.Sections, s)
+	}
+	for level, want := range map[detail]int{noTooltips: 0, fewPlots: 3} {
+		page, err := render(r, level, map[*Figure]drawing{})
+		if got := strings.Count(string(page), "Omitted to keep"); err != nil || got != want {
+			t.Errorf("level %d omits %d plots, want %d (%v)", level, got, want, err)
+		}
+	}
+}
