@@ -31,28 +31,25 @@ func TestLibraryExample(t *testing.T) {
 	}
 }
 
-// TestReadme runs what README.md says under "More commands".
-func TestReadme(t *testing.T) {
+// TestTraceCommands runs the commands at the top of docs/traces.md.
+func TestTraceCommands(t *testing.T) {
 	testsize.Compiles(t)
 	atRoot(t)
 	t.Parallel()
-	page := testfile.Read(t, "README.md")
 	dir := workDir(t)
-	for _, n := range []int{3, 4} {
-		for command := range strings.Lines(block(t, page, "sh", n)) {
-			out := run(t, dir, command)
-			for _, v := range []string{"rwmutex", "epoch"} {
-				if strings.Contains(command, "xbench run ") && strings.Contains(command, "-quick") && !strings.Contains(out, v) {
-					t.Errorf("%s does not speak of %s:\n%s", command, v, out)
-				}
+	for command := range strings.Lines(block(t, testfile.Read(t, "docs/traces.md"), "sh", 0)) {
+		out := run(t, dir, command)
+		for _, v := range []string{"rwmutex", "epoch"} {
+			if strings.Contains(command, "xbench run ") && !strings.Contains(out, v) {
+				t.Errorf("%s does not speak of %s:\n%s", command, v, out)
 			}
 		}
 	}
-	if _, err := os.Stat(filepath.Join(dir, "my.trace")); err != nil {
+	if _, err := os.Stat(filepath.Join(dir, "shop.trace")); err != nil {
 		t.Error(err)
 	}
-	if files, err := filepath.Glob(filepath.Join(dir, "results", "*", "*.bench")); err != nil || len(files) != 2 {
-		t.Errorf("the two runs left the result files %v (%v)", files, err)
+	if files, err := filepath.Glob(filepath.Join(dir, "results", "*", "*.bench")); err != nil || len(files) != 1 {
+		t.Errorf("the run left the result files %v (%v)", files, err)
 	}
 }
 
