@@ -35,6 +35,33 @@
 // the measured time nor the side. Frequent waits on otherwise idle CPUs count as the benchmark's
 // own. No block is dropped if calibration found the working tree three times slower.
 //
+// # Quick rules
+//
+//   - Allocations cause a FAIL if every sample of the working tree allocates more than every sample of the base, in
+//     seven blocks. The difference must also exceed -alloc-tolerance. If the budget ends, three blocks are enough for a
+//     count that is constant on each side. Go rounds these counts down, so the gate checks a rise by one against a
+//     memory profile.
+//   - A threefold slowdown in calibration causes a FAIL if every later sample of the working tree takes twice as long
+//     as every sample of the base. That takes three blocks for one benchmark and five for 300, or two if the budget
+//     ends.
+//
+// # Unchanged code
+//
+// If the test binaries differ, the gate compiles the changed packages and their importers again, and compares the
+// compiled symbols. It follows every reference from the benchmark function, from TestMain and from the package
+// initializers. So it also finds a changed constant, struct layout or rarely executed branch. A function's
+// sub-benchmarks count together.
+//
+// The gate measures all benchmarks of a package in these cases:
+//
+//   - An initializer or TestMain reaches the change, or the packages are initialized in another order.
+//   - Assembly, C, an embedded file, the default GODEBUG or a dependency has changed. A newly linked package of the
+//     standard library counts as a dependency.
+//   - A package with cgo has changed, or imports one that has.
+//   - GOFLAGS has -gcflags or -asmflags, or the gate does not understand the compiler's listing.
+//   - There is a -setup, or a file in the repository has changed that could be data. This also applies to equal
+//     binaries.
+//
 // # Long samples
 //
 // Both sides run the same count. It aims at the chosen length on the faster side, at most twice as
@@ -63,6 +90,11 @@
 //   - A sub-benchmark that exists only because of a git-ignored file counts as new, unless it is named after the file.
 //   - Goroutines that start before the benchmark function are not detected, so give -cpu 1,2 for them.
 //   - A benchmark counts as hung after a tenth of the budget, and at least 5 s. TestMain gets three times that.
+//
+// On the base, a variable that names a path in the repository leads into the base's clone. If -setup fails because of
+// that or of GOBIN, and prints the missing path, the gate runs it again, up to four times. The command then gets the
+// caller's GOBIN, or up to 512 MiB of copies of the git-ignored files. A symbolic link that it makes to such files
+// leads to those in the working tree.
 //
 // A failure on the base counts as repaired, with -allow-new, unless the base lacks a file that the benchmark may
 // need or the new code fails in the base's folder too. A run without a verdict removes its JUnit file and earlier summaries.

@@ -5,7 +5,8 @@
 // that of the unique keys.
 //
 // A [Conn] runs one transaction after another through a [core.Session]. [Store.Begin]
-// starts a transaction without a connection.
+// starts a transaction without a connection. A Conn reuses its Txn and the memory of its snapshot. So do not
+// keep a Txn after its end, and give [Store.BeginAt] only the snapshot of a transaction from Store.Begin.
 //
 // # Latches
 //
@@ -26,6 +27,11 @@
 // a manager. Before a writer reports a conflict, it asks the manager whether the other
 // writer has rolled back.
 //
+// If a hint is missing, the store first asks the snapshot of an earlier vacuum, which most managers answer without a
+// lock. It calls Status if that snapshot reports a rollback or ErrTooOld, or does not exist yet. A rollback without a
+// guard pins its xid meanwhile. It takes a guard instead if the manager has no pins, or is a [core.Collapser], whose
+// guards are cheaper.
+//
 // By default, readers ignore the hints and ask their snapshot, so that a recorded history
 // tests the manager's answers; see also [Options.KeepAborted]. [Options.Hints] is the faster alternative.
 //
@@ -34,6 +40,10 @@
 // A [core.SessionManager] keeps no outcomes. So on a [core.SessionsOnly], a rollback removes its xid
 // before it calls the manager, and a commit may replace the xid by a stamp. A writer at read committed takes a
 // snapshot instead of calling Status. The Xid of a [KeyError] may then be a stamp.
+//
+// Savepoints, unique keys, BeginAt and the serializable level return errors.ErrUnsupported on such a manager. Each Conn
+// and each unfinished Txn keeps a session, so end every transaction, also one that has only read. Begin returns an
+// error if the manager has reached its limit of sessions.
 //
 // # Write conflicts
 //
@@ -53,7 +63,64 @@
 // snapshot needs, but the snapshot's lookups may fail with [core.ErrTooOld] once a
 // prune has passed it.
 //
+// # Finishing a transaction through the manager
+//
+// The manager decides the outcome of a transaction, and a hint never contradicts it. So you may commit or roll back a
+// store's xid directly in the manager. For example, a writer may abort the xid that its ErrConflict names in a
+// KeyError. It then rolls back itself, at least to a savepoint, and tries again.
+//
+//   - After a commit in the manager, the rows stay. Write nothing more with that Txn, because other snapshots would see
+//     the write at once. A serializable xid needs CommitSerializable.
+//   - After a rollback in the manager, the rows of that xid are free at once, and the next vacuum removes its versions.
+//     The transaction cannot commit, and its reads are no longer reliable: they may miss a row. Its calls can fail with
+//     core.ErrNotActive, and at the serializable level also with core.ErrNotRegistered or core.ErrTooOld.
+//   - Each savepoint has an xid of its own, which stays active when you finish its parent in the manager. So commit a
+//     transaction with savepoints through its Txn. A rollback of a savepoint's xid makes the whole transaction fail. If
+//     the transaction has over 32 savepoints, the versions of that xid may stay until the transaction finishes.
+//   - In all cases, you must still end the Txn, because it may hold a guard. Its Commit or Rollback returns
+//     core.ErrNotActive.
+//
+// # Sharing a manager
+//
+// Several stores may share one manager, and you may call its PruneAborted yourself. A prune makes aborted xids count as
+// committed in every store. Rollback, RollbackTo, Conn.Close and a failed Commit are safe against any prune. Observe
+// these rules:
+//
+//   - Pin an xid before you roll it back in the manager, and unpin it after its Txn has ended. Otherwise a prune from
+//     outside its store makes its writes visible, and the rows that they replaced are lost. Without pins, hold a guard
+//     for that time. If you do not know the xid's Txn, wait for all transactions that were open at the rollback. A
+//     transaction at snapshot isolation needs no pin, because it holds a guard.
+//   - Leave Options.KeepAborted off. It keeps aborted xids in the versions, so that a checker sees what the manager
+//     says about them.
+//   - Vacuum each store. A vacuum removes only its own store's versions, but a reader of any store holds back all.
+//   - Give the collections different names. The manager takes equal keys of two stores for one key, which causes
+//     needless serialization failures.
+//   - If you write the manager's xids into data of your own, pin an aborted xid until you have removed it there. Each
+//     store's vacuum prunes.
+//   - If the manager has no guards, prune it only while no transaction is open.
+//
+// A transaction belongs to one store. To read two stores at one instant, give its snapshot to the other's BeginAt.
+// After a prune, that can fail with core.ErrTooOld even though the first transaction is open. Begin both anew then.
+//
 // # Vacuum
 //
-// See [Store.Vacuum].
+// [Store.Vacuum] has the steps. A vacuum visits the rows that were written recently. If a row must wait for a long
+// reader or writer, the vacuum sets it aside until the horizon has moved far enough or the writer has finished. So a
+// long transaction costs memory, but does not make each vacuum slower, even with thousands of savepoints.
+// BenchmarkVacuumBesideLong measures that. There are two exceptions. If a transaction keeps rewriting one row, each
+// vacuum reads all its uncommitted versions of that row. If you finish a parent in the manager, each vacuum looks up
+// all its active savepoints.
+//
+// # Memory
+//
+// The vacuum that removes a burst of versions also frees the arrays that held them. So that hot rows need not allocate,
+// the store keeps up to 4 MiB of spare arrays, plus room for four times the writes between two vacuums. It takes the
+// smaller of the last two intervals for that, so a vacuum of an idle store frees the room. An array that is a quarter
+// full counts as in use. With Options.Intervals, the store keeps up to 16 MiB more beside a long reader. These parts
+// are never freed:
+//
+//   - Each collection or tenant that was ever read or written takes 384 bytes for each stripe, or 24 KiB by default.
+//     Every vacuum visits those stripes. Lower Options.Stripes if you have thousands of tenants.
+//   - A deleted row leaves 8 bytes in the index if the rows were inserted in the order of their ids. With
+//     Options.Buried, it keeps an empty version chain. With Options.Unlatched, a row of Fill always takes 256 bytes.
 package mvcc
