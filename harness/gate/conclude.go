@@ -58,9 +58,8 @@ func (e *Experiment) Result(s *State) *Result {
 // report returns the final report on b, which says if contention was not measured.
 func (e *Experiment) report(b *Subject) Report {
 	r := e.Rule.final(b, e.AllocTolerance)
-	if xs, _ := e.looked(b.Benchmark); r.Verdict == Pass && e.candidate(b.Benchmark).look.dependent {
-		r.Verdict, r.Reason = Inconclusive, fmt.Sprintf("it passes alone, but is worse after the earlier benchmarks (time %s): let it prepare its own data",
-			percentOrFactor(e.Rule.Tally(xs).Slowdown))
+	if c := e.candidate(b.Benchmark); r.Verdict == Pass && c.look.dependent() {
+		r.Verdict, r.Reason = Inconclusive, e.dependence(c)
 	}
 	contradiction := contradictsIdentity
 	if !e.facts(b.Package).identical {

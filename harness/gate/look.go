@@ -12,11 +12,13 @@ import (
 // calibration. A look never causes a FAIL. It orders the measurements, limits the slowdown of an
 // undecided benchmark, checks unchanged code, and finds benchmarks that depend on earlier ones.
 type look struct {
-	pairs     [][2]Slice
-	leftOut   bool // it takes part in no further round
-	failed    bool // on either side, and not by a timeout
-	dependent bool // it is worse only after the earlier benchmarks
+	pairs       [][2]Slice
+	leftOut     bool     // it takes part in no further round
+	failed      bool     // on either side, and not by a timeout
+	dependentIn []string // the units in which it is worse only after the earlier benchmarks
 }
+
+func (l look) dependent() bool { return len(l.dependentIn) > 0 }
 
 const (
 	looksPerSlice = 10  // the samples of a look are that much shorter than those of a block
@@ -40,23 +42,13 @@ func timeRatio(p [2]Slice) float64 {
 	return max(p[B].Nanoseconds, leastNanos) / max(p[A].Nanoseconds, leastNanos)
 }
 
-// worse reports whether the second sample allocates more than the first, or exceeds a limit in the
-// time or in a judged metric.
-func (e *Experiment) worse(b Benchmark, p [2]Slice, limit float64) bool {
-	for name, unit := range e.judgedUnits(b, p[A]) {
-		if value, reported := p[B].custom()[name]; !reported || unit.worsening(p[A].custom()[name], value) > 1+limit {
-			return true
-		}
-	}
-	return timeRatio(p) > 1+limit || allocatesMore([2][]Slice{{p[A]}, {p[B]}}, e.AllocTolerance)
-}
-
 // looked returns the x of each pair of b's look, and whether the working tree was worse in all of them.
 func (e *Experiment) looked(b Benchmark) (xs []float64, alwaysWorse bool) {
 	pairs := e.pairs(e.candidate(b))
 	alwaysWorse = len(pairs) > 0
 	for _, p := range pairs {
-		xs, alwaysWorse = append(xs, math.Log(timeRatio(p))), alwaysWorse && e.worse(b, p, 2*e.Rule.Threshold)
+		xs = append(xs, math.Log(timeRatio(p)))
+		alwaysWorse = alwaysWorse && len(e.worseUnits(b, [][2]Slice{p}, 2*e.Rule.Threshold)) > 0
 	}
 	return xs, alwaysWorse
 }
@@ -131,17 +123,4 @@ func (e *Experiment) lookRunner(side Side, members []*candidate, layout uint64) 
 	}
 	r.timeout = min(r.timeout, watchEvery+2*slowest)
 	return r
-}
-
-// markDependent runs a benchmark alone whose look was always worse. If it is much better then, earlier
-// benchmarks prepare its data, and its blocks miss the slowdown.
-func (e *Experiment) markDependent(ctx context.Context, c *candidate) {
-	_, worse := e.looked(c.Benchmark)
-	c.look.dependent = worse && len(c.look.pairs) >= leastPairs
-	for i := 0; i < leastPairs && c.look.dependent; i++ {
-		alone, err := e.lookRunner(B, []*candidate{c}, e.First[0]).sample(ctx, c.Benchmark, e.lookLength().String())
-		c.look.dependent = err == nil && !slices.ContainsFunc(c.look.pairs, func(p [2]Slice) bool {
-			return !e.worse(c.Benchmark, [2]Slice{alone.Slice, p[B]}, beyondNoise)
-		})
-	}
 }
