@@ -79,8 +79,8 @@ func (r *Report) rows() []row {
 		rows = append(rows, row{k, thread, op, event, from})
 	}
 	open := make([]bool, len(r.Ops))
-	// begin calls the operations of a thread before the end, in order: all but
-	// the last have made no access, or theirs have been.
+	// begin adds the missing call rows of a thread's operations below the index end. An operation that returned
+	// without a memory access gets its return row at once.
 	begin := func(thread, end int) {
 		for op := range end {
 			if o := &r.Ops[op]; o.Thread == thread && o.Called && !open[op] {
