@@ -481,7 +481,8 @@ func TestModelFaults(t *testing.T) {
 	}
 	for _, name := range []string{"", "store/thins-at-the-point", "store/thins-above-from", "store/points-return",
 		"store/lost-guard-unnoticed", "store/replaces-a-deletion", "store/thins-beside-a-pin", "store/from-falls",
-		"store/copy-misses-write", "store/rewritten-row-stays-parked", "store/wake-forgets-others"} {
+		"store/copy-misses-write", "store/rewritten-row-stays-parked", "store/wake-forgets-others",
+		"store/hint-leaves-parked"} {
 		if out := tests.Run(t, name, "^Test(Intervals|Unlatched|ReadPoints)"); (out == "") != (name == "") {
 			t.Errorf("the fixed cases must fail exactly with a mutant; with %q they print %q", name, out)
 		}

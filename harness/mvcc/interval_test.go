@@ -327,3 +327,24 @@ func TestSumsBesideVacuums(t *testing.T) {
 		check(old)
 	}
 }
+
+func TestIntervalsAfterASlowWriter(t *testing.T) {
+	for name, open := range listers(t) {
+		t.Run(name, func(t *testing.T) {
+			l := newTimeline(t, open(), tuned)
+			reader := l.reader()
+			l.set(1, 1)
+			writer, err := l.conn.Begin(mvcc.Snapshot)
+			if err == nil {
+				_, err = writer.Put(row(1), 2)
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			l.keeps(5, 2) // parks the chain
+			commit(t, writer)
+			l.keeps(5, 1)
+			l.sees(reader, 1, 0)
+		})
+	}
+}

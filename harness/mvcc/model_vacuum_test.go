@@ -43,7 +43,7 @@ func (m *model) vacuum(_ *client, arg int) {
 // checkIntervals checks that no parked chain keeps a version between two read points above the oldest guard.
 func (m *model) checkIntervals(t *table[int]) {
 	l := m.store.listing
-	if l == nil || m.interrupts > 0 { // a vacuum may then park a chain before it gets its hint
+	if l == nil {
 		return
 	}
 	points := l.state.Read().intact
