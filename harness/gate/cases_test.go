@@ -60,6 +60,11 @@ func runGate(t *testing.T, o Options) *Result {
 	s := mustStart(t, e)
 	cfg := e.Config()
 	cfg.Budget, cfg.Prepare = e.Left(), nil
+	cfg.Progress = func(p Progress) {
+		if p.Report.Verdict == Pass && e.candidate(p.Subject.Benchmark).look.dependent() {
+			t.Errorf("the progress shows a PASS that the result will not have: %v", p.Report)
+		}
+	}
 	if err := Run(t.Context(), cfg, s); err != nil {
 		t.Fatal(err)
 	}

@@ -57,10 +57,7 @@ func (e *Experiment) Result(s *State) *Result {
 
 // report returns the final report on b, which says if contention was not measured.
 func (e *Experiment) report(b *Subject) Report {
-	r := e.Rule.final(b, e.AllocTolerance)
-	if c := e.candidate(b.Benchmark); r.Verdict == Pass && c.look.dependent() {
-		r.Verdict, r.Reason = Inconclusive, e.dependence(c)
-	}
+	r := e.withDependence(e.Rule.final(b, e.AllocTolerance))
 	contradiction := contradictsIdentity
 	if !e.facts(b.Package).identical {
 		r.Unreached, contradiction = r.Identical, contradictsReach

@@ -66,12 +66,18 @@ func (e *Experiment) worseUnits(b Benchmark, pairs [][2]Slice, limit float64) (u
 	return units
 }
 
-// dependence is the reason why a benchmark that depends on earlier ones does not pass.
-func (e *Experiment) dependence(c *candidate) string {
-	what := "in " + c.look.dependentIn[0]
-	if c.look.dependentIn[0] == timeUnit {
-		xs, _ := e.looked(c.Benchmark)
+// withDependence makes the PASS of a benchmark that depends on earlier ones INCONCLUSIVE.
+func (e *Experiment) withDependence(r Report) Report {
+	l := e.candidate(r.Benchmark).look
+	if r.Verdict != Pass || !l.dependent() {
+		return r
+	}
+	what := "in " + l.dependentIn[0]
+	if l.dependentIn[0] == timeUnit {
+		xs, _ := e.looked(r.Benchmark)
 		what = "time " + percentOrFactor(e.Rule.Tally(xs).Slowdown)
 	}
-	return "it passes alone, but is worse after the earlier benchmarks (" + what + "): let it prepare its own data"
+	r.Verdict = Inconclusive
+	r.Reason = "it passes alone, but is worse after the earlier benchmarks (" + what + "): let it prepare its own data"
+	return r
 }

@@ -44,12 +44,12 @@ func TestDependenceNeedsOneUnit(t *testing.T) {
 			next, c.alone = c.alone[0], c.alone[1:]
 			return next, nil
 		})
-		got := ""
-		if b.look.dependent() {
-			got = e.dependence(b)
+		got := e.withDependence(Report{Benchmark: b.Benchmark, Verdict: Pass})
+		if !strings.Contains(got.Reason, c.want) || (got.Verdict == Pass) != (c.want == "") {
+			t.Errorf("%s: got %s %q, want %q", name, got.Verdict, got.Reason, c.want)
 		}
-		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
-			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		if got := e.withDependence(Report{Benchmark: b.Benchmark, Verdict: Fail}); got.Verdict != Fail {
+			t.Errorf("%s: a FAIL becomes %s", name, got.Verdict)
 		}
 	}
 }

@@ -34,9 +34,10 @@ type Config struct {
 	calibrateLong func(ctx context.Context, b *Subject) error
 	calibrate     func(ctx context.Context, b *Subject) error
 	looked        func(Benchmark) (xs []float64, alwaysWorse bool)
-	tolerance     float64  // [Options.AllocTolerance]
-	relink        bool     // see [Config.layout]
-	accepted      []string // see [Options.Accept]
+	amend         func(Report) Report // adds what the blocks cannot show
+	tolerance     float64             // [Options.AllocTolerance]
+	relink        bool                // see [Config.layout]
+	accepted      []string            // see [Options.Accept]
 }
 
 // A State holds the progress of a run, so that it can resume after an interruption.
@@ -160,7 +161,11 @@ func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Dura
 			return err
 		}
 		if q.update(at); cfg.Progress != nil {
-			cfg.Progress(Progress{Subject: s.Subjects[at], Report: q.reports[at], Decided: q.decided(), Total: len(s.Subjects), Left: left})
+			r := q.reports[at]
+			if cfg.amend != nil {
+				r = cfg.amend(r)
+			}
+			cfg.Progress(Progress{Subject: s.Subjects[at], Report: r, Decided: q.decided(), Total: len(s.Subjects), Left: left})
 		}
 	}
 }
