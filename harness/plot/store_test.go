@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/internal/scorecard"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -65,5 +66,8 @@ func TestScorecardPlotNamesAbsentRivals(t *testing.T) {
 	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Variant == "sharded" })
 	if got := caveats(); !strings.Contains(got, `"alone" lacks sharded.`) || strings.Contains(got, `store" lacks`) {
 		t.Errorf("sharded has run only the store: %s", got)
+	}
+	if got := absentRivals(scorecard.New(r, []string{"sharded"})); got != "" {
+		t.Errorf("a variant with a violation is no rival: %s", got)
 	}
 }
