@@ -80,12 +80,15 @@ func TestExample(t *testing.T) {
 		{`report.html`},
 	}
 	if testsize.Long() { // all workloads, and so a scorecard
-		want[2] = []string{`\nmine +0 in .* grows\n`, `mine\s+lacks\s[^:]*Retainer`}
+		want[2] = []string{`\nmine +0 in .* grows\n`, `mine does not run .*core.Retainer`}
 	}
 	for i, line := range slices.Collect(strings.Lines(block(t, testfile.Read(t, "README.md"), "sh", 2))) {
 		s.expect(shortened(line), 0, want[i]...)
 	}
 	s.expect("cat report.html", 0, `keeps a commit log in one slice`, `\d+ conformance checks`, `-save results -with ./mine`)
+	if testsize.Long() { // the terminal shows only the first caveats
+		s.expect("cat report.html", 0, `mine\s+lacks\s[^:]*Retainer`)
+	}
 	s.expect("go tool xbench compare procarray mine -row Txn -margin 1000 | cat", 0, `B +mine`, `model of a design`)
 
 	// The saved checks do not cover edited code, and its prints stay out of the JSON.
