@@ -3,7 +3,6 @@
 package starvation
 
 import (
-	"runtime/debug"
 	"testing"
 
 	"xidlab/core"
@@ -12,7 +11,7 @@ import (
 )
 
 func TestVariants(t *testing.T) {
-	defer debug.SetGCPercent(debug.SetGCPercent(1000)) // 60,000 short-lived managers on a tiny heap
+	defer testsize.RelaxGC()() // 60,000 short-lived managers on a tiny heap
 	for _, v := range variants.All {
 		t.Run(v.Name, func(t *testing.T) {
 			all := Operations(v.Small())
