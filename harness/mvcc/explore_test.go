@@ -464,6 +464,7 @@ func TestExploreFaults(t *testing.T) {
 
 // TestModelFaults: the model-based test and a few fixed cases find the mutants that need no concurrency.
 func TestModelFaults(t *testing.T) {
+	t.Setenv("XIDLAB_LONG", "0") // the quick size must suffice, and TestAgainstModel runs the long one
 	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused)$"
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
