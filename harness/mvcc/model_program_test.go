@@ -101,6 +101,11 @@ func TestAgainstModel(t *testing.T) {
 	}
 }
 
+// In the invariants build, this program interrupts a call of the manager by mustNotSee.
+func TestModelInterruptsAnAssertion(t *testing.T) {
+	trySeed(t, "spec", func() core.Manager { return spec.New() }, 1850)
+}
+
 // Each variant runs at its full size, with its defaults and with the least and largest value of each parameter.
 //
 //ci:skip sim,race -- It runs one goroutine at a time, at the shipped sizes.
@@ -194,6 +199,15 @@ func runModel(manager core.Manager, s setup, program []modelStep) (err error) {
 	return nil
 }
 
+// asserting reports whether the store is in mustNotSee, which calls the manager under a latch.
+func (m *model) asserting() bool {
+	if !m.store.live.mu.TryLock() {
+		return true
+	}
+	m.store.live.mu.Unlock()
+	return false
+}
+
 // interrupt stands for other goroutines that prune, vacuum, or do both, between two calls of the manager.
 func (r *modelRun) interrupt(locked bool) {
 	if r.quiet || int(r.random.Uint64()%16) >= r.interrupts {
@@ -204,7 +218,7 @@ func (r *modelRun) interrupt(locked bool) {
 		r.log = append(r.log, "  meanwhile, prune")
 		p.PruneAborted(r.manager.PeekNext())
 	}
-	for n := r.random.Uint64() % 3; n > 0 && !locked; n-- {
+	for n := r.random.Uint64() % 3; n > 0 && !locked && !slices.ContainsFunc(r.models, (*model).asserting); n-- {
 		m := r.models[r.random.Uint64()%uint64(len(r.models))]
 		r.log = append(r.log, "  meanwhile, vacuum "+m.name)
 		m.removed += m.store.Vacuum()
