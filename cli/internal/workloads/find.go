@@ -48,7 +48,21 @@ func spelled(name string) string {
 	return base + strings.ToLower(name[len(base):])
 }
 
+// ungatedMix reports whether the gate has this workload of the store, but not with these parameters.
+// The parameters may be invalid. Their own error would then suggest others that the gate refuses too.
+func ungatedMix(name string) bool {
+	if preset, _ := oltp.Find(parameter.Base(name)); preset == nil {
+		return false
+	}
+	l, err := oltp.Find(name)
+	return err != nil || !slices.ContainsFunc(oltp.Gated(), func(g *oltp.Load) bool { return g.Name() == l.Name() })
+}
+
 func find(by Command, name string) ([]Entry, error) {
+	if by == Gate && ungatedMix(name) {
+		return nil, fmt.Errorf("workload %q %s; the gate takes only the parameters rows=%d and workers=%d",
+			name, notGated, oltp.GateRows, oltp.GateWorkers)
+	}
 	if l, err := oltp.Find(name); err != nil && store.Refusal(by) != "" {
 		return []Entry{{Group: store}}, nil // correct parameters would not help
 	} else if err != nil {
@@ -56,10 +70,6 @@ func find(by Command, name string) ([]Entry, error) {
 	} else if l != nil {
 		if err := parameter.CheckPercents(name, l.Parameters()); err != nil {
 			return nil, fmt.Errorf("workload %w", err)
-		}
-		if by == Gate && !slices.ContainsFunc(oltp.Gated(), func(g *oltp.Load) bool { return g.Name() == l.Name() }) {
-			return nil, fmt.Errorf("workload %q %s; the gate takes only the parameters rows=%d and workers=%d",
-				name, notGated, oltp.GateRows, oltp.GateWorkers)
 		}
 		return add(nil, store, l), nil
 	}
