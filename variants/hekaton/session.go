@@ -57,9 +57,11 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 	}
 	s.own.hold.Store(s.m.clock.Load() + 1)
 	now := s.m.clock.Load() // after the hold is visible (I3)
-	atomic.StorePlain(&s.own.hold, (now+1)|exact)
 	s.Guarded = true
 	core.SetSnapshot(&snap, s, s.Xid, core.Xid(now+1), core.MaxXid+1, now)
+	// The first hold protects the guard until here (I3). Directly after the load, this store slows the workload
+	// session-guarded by 5 % on an Intel Xeon.
+	atomic.StorePlain(&s.own.hold, (now+1)|exact)
 	return snap, nil
 }
 

@@ -179,9 +179,9 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 	if fault.On == "hekaton/time-before-hold" {
 		now := s.m.clock.Load()
 		s.own.hold.Store(now + 1)
-		atomic.StorePlain(&s.own.hold, (now+1)|exact)
 		s.Guarded = true
 		core.SetSnapshot(&snap, s, s.Xid, core.Xid(now+1), core.MaxXid+1, now)
+		atomic.StorePlain(&s.own.hold, (now+1)|exact)
 		return snap, nil
 	} else {
 		if fault.On == "hekaton/hold-without-barrier" {
@@ -190,15 +190,15 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 			s.own.hold.Store(s.m.clock.Load() + 1)
 		}
 		now := s.m.clock.Load()
-		if fault.On == "hekaton/never-exact" {
-		} else {
-			atomic.StorePlain(&s.own.hold, (now+1)|exact)
-		}
 		s.Guarded = true
 		if fault.On == "hekaton/no-owner" {
 			core.SetSnapshot(&snap, s, core.None, core.Xid(now+1), core.MaxXid+1, now)
 		} else {
 			core.SetSnapshot(&snap, s, s.Xid, core.Xid(now+1), core.MaxXid+1, now)
+		}
+		if fault.On == "hekaton/never-exact" {
+		} else {
+			atomic.StorePlain(&s.own.hold, (now+1)|exact)
 		}
 		return snap, nil
 	}
