@@ -25,9 +25,10 @@ import (
 // Status and OldestActive answer as the latest possible snapshot would, and push its CSN.
 type Manager struct {
 	// Fields that are written often have cache lines of their own.
+	_     [128]byte   // a nil check reads the first byte
+	clock clock.Clock // placed after xids, it slows the workload session-horizon by 3 % on an Intel Xeon
 	log   commitlog.Log
 	xids  allocator.Allocator
-	clock clock.Clock
 
 	oldest  atomic.Uint64 // every xid below it has finished; see OldestActive
 	horizon atomic.Uint64 // the largest xid that a scan of OldestRequired has published

@@ -892,9 +892,10 @@ func powerOfTwo(n int) int {
 }
 
 type Manager struct {
+	_           [128]byte
+	clock       clock.Clock
 	log         commitlog.Log
 	xids        allocator.Allocator
-	clock       clock.Clock
 	oldest      atomic.Uint64
 	horizon     atomic.Uint64
 	passed      atomic.Uint64
