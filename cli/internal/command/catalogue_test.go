@@ -93,8 +93,8 @@ func TestWorkloadsThatNoCommandHas(t *testing.T) {
 	for line, want := range map[string]string{
 		"gate -base HEAD -workload txn-snapshot/active=7": "choose txn-snapshot/active=0, ",
 		"gate -base HEAD -workload ycsb-a/reads=80":       "use xbench compare",
-		"gate -base HEAD -workload ycsb-a/hints=maybe":    "only the parameters rows=10000 and workers=256",
-		"check -workload ycsb-a/reads=101":                "check -isolation",
+		"gate -base HEAD -workload ycsb-a/hints=maybe":    "has an invalid parameter; the gate takes only the parameters rows=10000 and workers=256",
+		"check -workload ycsb-a/reads=101":                "check -isolation checks the store if you leave out -workload",
 		"run -workload ycbs-a":                            `did you mean "ycsb-a"`,
 		"run -workload txn/reads=3":                       "choose txn; only ycsb-a",
 		"check -workload stress/guard":                    `did you mean "stress/guards"`,

@@ -57,7 +57,7 @@ const notGated = "is not among the gate's benchmarks: " +
 var (
 	defaults = &Group{Heading: "WORKLOADS", Default: true}
 	store    = &Group{Heading: defaults.Heading, Refusals: map[Command]string{
-		Check:   "runs on the store: xbench run checks its sums, and check -isolation checks the store",
+		Check:   "runs on the store: xbench run checks its sums, and check -isolation checks the store if you leave out -workload",
 		Predict: "starts goroutines, which predict cannot simulate: measure it with xbench run",
 	}}
 	operations = &Group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; " +

@@ -48,20 +48,27 @@ func spelled(name string) string {
 	return base + strings.ToLower(name[len(base):])
 }
 
-// ungatedMix reports whether the gate has this workload of the store, but not with these parameters.
-// The parameters may be invalid. Their own error would then suggest others that the gate refuses too.
-func ungatedMix(name string) bool {
+// ungated returns why the gate refuses the parameters of a workload of the store, or "".
+func ungated(name string) string {
 	if preset, _ := oltp.Find(parameter.Base(name)); preset == nil {
-		return false
+		return ""
 	}
 	l, err := oltp.Find(name)
-	return err != nil || !slices.ContainsFunc(oltp.Gated(), func(g *oltp.Load) bool { return g.Name() == l.Name() })
+	if err != nil {
+		return "has an invalid parameter" // err would suggest others that the gate refuses too
+	}
+	if !slices.ContainsFunc(oltp.Gated(), func(g *oltp.Load) bool { return g.Name() == l.Name() }) {
+		return notGated
+	}
+	return ""
 }
 
 func find(by Command, name string) ([]Entry, error) {
-	if by == Gate && ungatedMix(name) {
-		return nil, fmt.Errorf("workload %q %s; the gate takes only the parameters rows=%d and workers=%d",
-			name, notGated, oltp.GateRows, oltp.GateWorkers)
+	if by == Gate {
+		if why := ungated(name); why != "" {
+			return nil, fmt.Errorf("workload %q %s; the gate takes only the parameters rows=%d and workers=%d",
+				name, why, oltp.GateRows, oltp.GateWorkers)
+		}
 	}
 	if l, err := oltp.Find(name); err != nil && store.Refusal(by) != "" {
 		return []Entry{{Group: store}}, nil // correct parameters would not help
