@@ -63,7 +63,30 @@ func readTopology(sys fs.FS, allowed []int) Topology {
 		}
 		t.CPUs = append(t.CPUs, cpu)
 	}
+	correctCores(sys, t.CPUs)
 	return t
+}
+
+// correctCores numbers each core by its lowest CPU, unless core_id already agrees with the kernel's lists of SMT
+// siblings. On arm64, core_id can restart in each cluster of a package.
+func correctCores(sys fs.FS, cpus []CPU) {
+	lowest, agree := make([]int, len(cpus)), true
+	for i, c := range cpus {
+		list := readLine(sys, fmt.Sprintf("devices/system/cpu/cpu%d/topology/thread_siblings_list", c.ID))
+		siblings, _ := ParseCPUList(list)
+		if len(siblings) == 0 {
+			return // without every list, only core_id is left
+		}
+		lowest[i], agree = siblings[0], agree && c.Core != Unknown
+		for j, other := range cpus[:i] {
+			agree = agree && (c.Package == other.Package && c.Core == other.Core) == (lowest[i] == lowest[j])
+		}
+	}
+	if !agree {
+		for i := range cpus {
+			cpus[i].Core = lowest[i]
+		}
+	}
 }
 
 // Nodes returns the number of NUMA nodes with online CPUs, or Unknown.
