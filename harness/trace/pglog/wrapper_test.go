@@ -249,6 +249,25 @@ func TestWrapperRefusals(t *testing.T) {
 	}
 }
 
+func TestExportCutAnywhere(t *testing.T) {
+	const record = `{"textPayload":"[1]: [1-1] LOG:  statement: select 1","timestamp":"2026-03-01T10:00:00Z"}`
+	for _, whole := range []string{
+		"[\n" + record + " ,\n" + record + "\n]",
+		`{"entries": [` + record + ", " + record + `] , "next" : [12, true] }`,
+	} {
+		for n := strings.Index(whole, record) + len(record); n < len(whole); n++ {
+			if _, _, err := importText("f", whole[:n]); !errors.Is(err, ErrTruncated) {
+				t.Errorf("%q: got %v, want ErrTruncated", whole[:n], err)
+			}
+		}
+	}
+	for _, end := range []string{",,", " x", ",]", "}", ` {`, `,{"a" 1`} {
+		if _, _, err := importText("f", "["+record+end); !errors.Is(err, ErrDamaged) {
+			t.Errorf("a list that ends in %q: got %v, want ErrDamaged", end, err)
+		}
+	}
+}
+
 func TestUnknownWrapperBeforeGivenPrefix(t *testing.T) {
 	const line = "u@d LOG:  statement: begin\n"
 	for text, want := range map[string]bool{line: false, "01/03/2026 10:00 (7) " + line: true} {

@@ -91,6 +91,7 @@ type jsonReader struct {
 	offset  int64
 	line    int
 	partial strings.Builder
+	starved bool // the Decoder has asked for more than the input has
 }
 
 // cutByDocker reports whether a line goes on in the next record. Docker cuts lines at 16 KiB,
@@ -102,8 +103,25 @@ func cutByDocker(text string) bool {
 
 func newJSONReader(in *collector) *jsonReader {
 	r := &jsonReader{in: in, line: 1}
-	r.Decoder = json.NewDecoder(io.TeeReader(in, &r.read))
+	r.Decoder = json.NewDecoder(r)
 	return r
+}
+
+// Read feeds the Decoder.
+func (r *jsonReader) Read(p []byte) (int, error) {
+	n, err := r.in.Read(p)
+	r.read.Write(p[:n])
+	r.starved = n == 0 && err == io.EOF
+	return n, err
+}
+
+// failed is [located] for an error of the Decoder. Since Go 1.27, an input that ends between two tokens can give a
+// syntax error. The Decoder reads on only while its text is valid, so that error means that the input was cut off.
+func (r *jsonReader) failed(line int, err error) error {
+	if _, syntax := err.(*json.SyntaxError); syntax && r.starved {
+		return io.ErrUnexpectedEOF
+	}
+	return located(line, err)
 }
 
 // nextLine returns the line at which the Decoder's next value starts.
@@ -122,7 +140,7 @@ func (r *jsonReader) record() error {
 	}
 	var e exportRecord
 	if err := r.Decode(&e); err != nil {
-		return located(line, err)
+		return r.failed(line, err)
 	}
 	if r.partial.WriteString(e.Log); cutByDocker(e.Log) && r.More() {
 		return nil
@@ -190,7 +208,7 @@ func readJSONLists(in *collector) error {
 		case err == io.EOF:
 			return io.ErrUnexpectedEOF
 		case err != nil:
-			return located(r.nextLine(), err)
+			return r.failed(r.nextLine(), err)
 		}
 	}
 }
