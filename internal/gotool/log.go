@@ -65,8 +65,18 @@ func FailureLine(log string) string {
 
 var childFailed = regexp.MustCompile(`^make\S*: \*\*\* \[|exit status \d+$|^error: external filter|^fatal: Could not read from remote|aborted by hook|^husky - `)
 
-// Refusal returns the line in which the go tool says that the system refuses it room or
-// a file, or "": then it is the sources that are wrong.
+var (
+	// offline matches a download that got no answer, or whose server has failed or refused it. An answer such as
+	// "404 Not Found" is not among these, because go.mod may name a version that does not exist.
+	offline = regexp.MustCompile(`module lookup disabled by GOPROXY=off|GOPROXY list .* contains no entries` +
+		`|: Get "https?://[^"]*": |: reading https?://\S+: (40[1378]|429|5\d\d) ` +
+		`|^fatal: unable to access 'https?://.*(Could not resolve|Failed to connect)|^ssh: (Could not resolve|connect to)`)
+	// killed matches a compiler or linker that got SIGKILL, which is how Linux enforces a memory limit.
+	killed = regexp.MustCompile(`(compile|link|asm|cgo): signal: killed$`)
+)
+
+// Refusal returns the line in which the go tool says that the system refuses it room, a file, memory or
+// a download, or "": then it is the sources that are wrong. A remedy follows where the line does not imply one.
 func Refusal(log string) string {
 	for line := range strings.Lines(log) {
 		line = strings.TrimSpace(line)
@@ -74,6 +84,13 @@ func Refusal(log string) string {
 			if strings.HasSuffix(line, ": "+e.Error()) {
 				return line
 			}
+		}
+		switch {
+		case offline.MatchString(line):
+			return "a Go module cannot be downloaded (" + line + "); connect to the network, set GOPROXY to a proxy " +
+				"that this machine can reach, or fill the module cache with go mod download"
+		case killed.MatchString(line):
+			return line + "; the machine probably lacks memory: allow more, or set GOFLAGS=-p=1"
 		}
 	}
 	return ""

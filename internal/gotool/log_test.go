@@ -2,6 +2,7 @@ package gotool_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"xidlab/internal/gotool"
@@ -33,6 +34,28 @@ func TestComplaintAmongOtherLines(t *testing.T) {
 	} {
 		if got := gotool.Complaint(c.log, errors.New("exit status 1")); got != c.want {
 			t.Errorf("of %q: %q, want %q", c.log, got, c.want)
+		}
+	}
+}
+
+func TestRefusal(t *testing.T) {
+	const fetch, download = "a.go:1:2: m@v1.0.0: ", "cannot be downloaded"
+	for line, want := range map[string]string{
+		"a.go:1:2: module lookup disabled by GOPROXY=off":                               download,
+		fetch + `Get "https://p.test/m.zip": dial tcp: lookup p.test: no such host`:     download,
+		fetch + `Get "https://p.test/m.zip": tls: failed to verify certificate`:         download,
+		fetch + "reading https://p.test/m.zip: 403 Forbidden":                           download,
+		fetch + "reading http://p.test:3000/m.zip: 502 Bad Gateway":                     download,
+		"\tfatal: unable to access 'https://g.test/m/': Could not resolve host: g.test": download,
+		"xidlab/cli: /go/pkg/tool/linux_amd64/compile: signal: killed":                  "lacks memory",
+
+		fetch + "reading https://p.test/m.zip: 404 Not Found":                                     "",
+		"a.go:1:2: cannot find module providing package p: import lookup disabled by -mod=vendor": "",
+		`a.go:1:2: cannot use "https://p.test" (untyped string constant) as int value`:            "",
+	} {
+		got := gotool.Refusal("go: downloading m v1.0.0\n" + line + "\n")
+		if (got == "") != (want == "") || !strings.Contains(got, want) {
+			t.Errorf("of %q: %q, want %q", line, got, want)
 		}
 	}
 }

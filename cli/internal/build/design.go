@@ -42,6 +42,8 @@ const adapterPackage = "xidlab/core/timestamp"
 func (m *Module) Find(ctx context.Context, r Request) (d Design, err error) {
 	out, err := m.build(ctx, "list", "-find", "-json=Name,ImportPath,Dir,Doc,Module", "--", r.pattern)
 	switch {
+	case errors.Is(err, ErrEnvironment):
+		return d, err
 	case err != nil:
 		return d, fmt.Errorf("%w; name a package that go build accepts", err)
 	case json.Unmarshal([]byte(out), &d) != nil:
@@ -59,7 +61,9 @@ func (m *Module) Find(ctx context.Context, r Request) (d Design, err error) {
 
 // Verify checks that a design compiles, and that its New returns a manager.
 func (m *Module) Verify(ctx context.Context, d *Design) error {
-	if _, err := m.build(ctx, "build", d.ImportPath); err != nil {
+	if _, err := m.build(ctx, "build", d.ImportPath); errors.Is(err, ErrEnvironment) {
+		return err
+	} else if err != nil {
 		return fmt.Errorf("it does not compile: %w; go build %s shows every error", err, d.ImportPath)
 	}
 	cfg := &packages.Config{Context: ctx, Dir: m.Dir, BuildFlags: m.flags(), Mode: packages.NeedName | packages.NeedTypes}

@@ -104,10 +104,10 @@ func (m *Module) complete(ctx context.Context) error {
 	if err := m.copyModFile(); err != nil {
 		return fmt.Errorf("%w: %w", ErrEnvironment, err)
 	}
-	if m.Provides(ctx, "xidlab/cli") != nil {
-		return err // it names the user's own files
+	if again := m.Provides(ctx, "xidlab/cli"); again == nil || errors.Is(again, ErrEnvironment) {
+		return again
 	}
-	return nil
+	return err // it names the user's own files
 }
 
 // copyModFile switches to a copy of go.mod that the go command may change.

@@ -206,6 +206,9 @@ func TestUnusablePackages(t *testing.T) {
 	} {
 		s.expect(`"$XBENCH" `+args, 2, `^xbench \w+: .*`+want+`.*\n$`)
 	}
+	for _, args := range []string{"explore -variant rwmutex", "run -with ./mine", "predict -with ./mine"} {
+		s.expect(`GOMODCACHE="$PWD/none" GOPROXY=off "$XBENCH" `+args, 4, `cannot be downloaded .*go mod download\n`)
+	}
 	s.expect(`PATH= "$XBENCH" run -with ./mine`, 4, `there is no go command`)
 	s.expect(`rm go.sum && echo 'module other' >go.mod && "$XBENCH" run -with ./mine`, 2, `does not require a current xidlab: run go mod edit`)
 }
