@@ -110,6 +110,19 @@ func (l *Load) Hold() time.Duration { return l.hold }
 // Flush returns how long a writer waits before its commit.
 func (l *Load) Flush() time.Duration { return l.flush }
 
+// Rows returns the size of the main table.
+func (l *Load) Rows() int { return l.rows }
+
+// LeastBytes returns the memory that the filled tables and the drawn operations take, before any update.
+func (l *Load) LeastBytes() int64 {
+	const rowBytes, operationBytes = 256 + 8, 8 // a row has four cache lines, and a pointer in the index
+	bytes := int64(l.rows) * operationsPerRow * operationBytes
+	for _, t := range l.tables(1) {
+		bytes += int64(t.rows) * rowBytes
+	}
+	return bytes
+}
+
 func (l *Load) tables(workers int) []table {
 	if !l.deposits {
 		return []table{{accounts, l.rows}}
@@ -118,7 +131,9 @@ func (l *Load) tables(workers int) []table {
 	return []table{{accounts, l.rows}, {tellers, n * tellersPerBranch}, {branches, n}, {history, workers}}
 }
 
-// draw returns enough operations for uniform ones to reach 98 % of the rows.
+// With so many operations, uniform ones reach 98 % of the rows.
+const operationsPerRow = 4
+
 func (l *Load) draw() []operation {
 	rng := rand.New(rand.NewPCG(0, 0))
 	row := func() uint32 { return rng.Uint32N(uint32(l.rows)) }
@@ -126,7 +141,7 @@ func (l *Load) draw() []operation {
 		zipf, scattered := levels.NewZipf(l.rows, l.zipf), rng.Perm(l.rows)
 		row = func() uint32 { return uint32(scattered[zipf.Draw(rng)]) }
 	}
-	ops := make([]operation, 4*l.rows)
+	ops := make([]operation, operationsPerRow*l.rows)
 	for i := range ops {
 		switch ops[i].row = row(); {
 		case l.updates < 100 && !chance(rng, l.updates):

@@ -154,6 +154,9 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if err := plan.considerUsers(inv); err != nil {
 		return nil, exit.UsageError(err)
 	}
+	if err := plan.fitTables(); err != nil {
+		return nil, exit.EnvironmentError(err)
+	}
 	if slices.ContainsFunc(cfg.Loads, flushes) {
 		plan.caveats = append(plan.caveats, "The flush waits before Commit, outside the manager's locks, "+
 			"which flatters an engine that syncs its log under a lock.")

@@ -1,0 +1,55 @@
+package runcmd
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/limits"
+	"xidlab/core"
+	"xidlab/harness/result"
+	"xidlab/variants"
+	"xidlab/variants/rwmutex"
+)
+
+func TestTablesFitTheMemoryLimit(t *testing.T) {
+	const killed = "so the process may get killed: "
+	bare := variants.Variant{Name: "bare", New: func() core.Manager { return struct{ core.Manager }{rwmutex.New()} }}
+	for _, c := range []struct {
+		mib                 int64
+		args, refusal, note string
+	}{
+		{512, "-workload ycsb-a/rows=10M", "needs at least 2822 MiB, and the cgroup allows 512 MiB: use at most 906000 rows", ""},
+		{512, "-workload ycsb-b/rows=1k,txn,ycsb-a/rows=1814k,ycsb-c", "ycsb-a/rows=1814000 needs", ""},
+		{512, "-workload ycsb-a/rows=1813k", "", killed + "use at most 906000 rows"},
+		{512, "-workload ycsb-a/rows=907k", "", killed},
+		{512, "-workload ycsb-a/rows=906k", "", ""},
+		{512, "-rows 1700000", "tpc-b/rows=1700000 needs", ""},
+		{512, "-workload ycsb-a/rows=10M -store", "ycsb-a/rows=10000000 needs", ""},
+		{512, "-workload ycsb-a/rows=10M -variant bare,epoch", "needs at least", ""},
+		{512, "-workload txn,ycsb-a/rows=10M -variant bare", "", ""}, // it cannot run the store
+		{16, "-workload txn", "", ""},
+		{0, "-rows 10000000", "", ""},
+	} {
+		f, fs := newRunFlags(io.Discard)
+		if err := fs.Parse(strings.Fields("-variant epoch " + c.args)); err != nil {
+			t.Fatal(err)
+		}
+		inv := commandtest.Invocation(io.Discard, io.Discard)
+		inv.Variants = append([]variants.Variant{bare}, inv.Variants...)
+		inv.Limits = func() limits.Limits { return limits.Limits{Memory: c.mib << 20} }
+		p, err := configure(inv, f, inv.Topology(), new(result.Run))
+		if err != nil {
+			if c.refusal == "" || exit.Code(err) != exit.Environment || !strings.Contains(err.Error(), c.refusal) {
+				t.Errorf("%s: exit code %d and %q, want the refusal %q", c.args, exit.Code(err), err, c.refusal)
+			}
+			continue
+		}
+		notes := strings.Join(p.notes, "\n")
+		if c.refusal != "" || strings.Contains(notes, killed) != (c.note != "") || !strings.Contains(notes, c.note) {
+			t.Errorf("%s has the notes %q, want the refusal %q and the note %q", c.args, notes, c.refusal, c.note)
+		}
+	}
+}
