@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -93,6 +94,28 @@ func TestProbeFinds(t *testing.T) {
 		if got := look(t, []byte(head+body+"</main></body></html>")); want == "" && got != "" || !strings.Contains(got, want) {
 			t.Errorf("%s: found %q, want %q", body, got, want)
 		}
+	}
+}
+
+func TestFirstBrowserThatStarts(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("its browsers are shell scripts")
+	}
+	dir := t.TempDir()
+	t.Setenv("PATH", dir)
+	install := func(name, script string) {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script), 0o777); err != nil {
+			t.Fatal(err)
+		}
+	}
+	install("chromium", "echo 'No usable sandbox!' >&2; exit 1")
+	if _, err := browser(t.Context(), ""); err == nil || !strings.Contains(err.Error(), "No usable sandbox!") {
+		t.Errorf("got %v, want the reason why chromium does not start", err)
+	}
+	install("google-chrome", "")
+	install("chrome", "")
+	if got, err := browser(t.Context(), ""); err != nil || got != filepath.Join(dir, "google-chrome") {
+		t.Errorf("got %q, %v; want google-chrome", got, err)
 	}
 }
 

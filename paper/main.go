@@ -96,7 +96,7 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 	html := fs.String("html", "", "write the paper as one HTML page into `FILE`")
 	pdf := fs.String("pdf", "", "print the paper to the PDF `FILE` with a browser")
 	bench := fs.String("bench", "", "only write the stored runs into the folder `DIR`, as .bench files for benchstat")
-	chromium := fs.String("chromium", "", "`PATH` of the browser for -pdf (default: chromium or chrome, as found)")
+	chromium := fs.String("chromium", "", "`PATH` of the browser for -pdf (default: the first chromium or chrome that starts)")
 	if err := fs.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			return err
@@ -212,7 +212,7 @@ func printed(ctx context.Context, out *outcome, root, html, pdf, chromium string
 	if pdf == "" {
 		return nil
 	}
-	with, err := browser(chromium)
+	with, err := browser(ctx, chromium)
 	if err != nil {
 		return err
 	}

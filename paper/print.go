@@ -164,8 +164,9 @@ func inlined(content string, file func(string) ([]byte, error)) (string, error) 
 // browsers are the names that the browser may have.
 var browsers = []string{"chromium", "chromium-browser", "google-chrome", "chrome", "chrome-headless-shell"}
 
-// browser finds one that can print.
-func browser(given string) (string, error) {
+// browser returns the given one, or else the first that starts. On Ubuntu, chromium may be installed and yet have no
+// sandbox that an ordinary user can use.
+func browser(ctx context.Context, given string) (string, error) {
 	if given != "" {
 		at, err := exec.LookPath(given)
 		if err != nil {
@@ -173,12 +174,25 @@ func browser(given string) (string, error) {
 		}
 		return at, nil
 	}
+	profiles, err := os.MkdirTemp("", "paper")
+	if err != nil {
+		return "", err
+	}
+	defer os.RemoveAll(profiles)
+	var failures []string
 	for _, name := range browsers {
-		if at, err := exec.LookPath(name); err == nil {
+		at, err := exec.LookPath(name)
+		if err != nil {
+			continue
+		}
+		if _, err = headless(ctx, at, filepath.Join(profiles, name), "--dump-dom", "about:blank"); err == nil {
 			return at, nil
 		}
+		failures = append(failures, err.Error())
 	}
-	return "", &coded{exitEnvironment, fmt.Errorf("no browser to print with (looked for %s): install chromium, or give its path with -chromium; -html alone needs none", strings.Join(browsers, ", "))}
+	why := cmp.Or(strings.Join(failures, "; "), "looked for "+strings.Join(browsers, ", "))
+	return "", &coded{exitEnvironment, fmt.Errorf("no browser to print with (%s): install chromium, "+
+		"or give its path with -chromium; -html alone needs none", why)}
 }
 
 // printPage prints a page of HTML into a PDF.
