@@ -81,6 +81,9 @@ func Execute(ctx context.Context, inv *base.Invocation) int {
 	}
 	args, out := inv.Args, &base.Output{W: inv.Out}
 	inv.Out = out
+	if len(args) > 0 && (args[0] == "--version" || args[0] == "-version") {
+		args = append([]string{"version"}, args[1:]...)
+	}
 	root := &ffcli.Command{
 		Name:       "xbench",
 		ShortUsage: "xbench <command> [flags]",
@@ -91,6 +94,7 @@ func Execute(ctx context.Context, inv *base.Invocation) int {
   xbench run -variant epoch -workload txn,mixed
   xbench run -with ./mine         also measure the manager that New in ./mine returns
   xbench COMMAND -h               help for a command
+  xbench --version                the same as xbench version
 
 EXIT CODES
   0    success

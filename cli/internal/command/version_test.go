@@ -14,7 +14,10 @@ func TestVersionNamesTheRelease(t *testing.T) {
 	if strings.Contains(changelog, "\n## Unreleased") {
 		want += " with unreleased changes"
 	}
-	if _, out, _ := command(t, "version"); !strings.HasSuffix(out, want+"\n") {
-		t.Errorf("got %q, which must end in %q: make build.Release agree with the changelog", out, want)
+	for _, spelling := range []string{"version", "--version", "-version"} {
+		if code, out, _ := command(t, spelling); code != 0 || !strings.HasSuffix(out, want+"\n") {
+			t.Errorf("%s exits with %d and prints %q, which must end in %q: make build.Release agree with the changelog",
+				spelling, code, out, want)
+		}
 	}
 }
