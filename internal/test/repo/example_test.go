@@ -1,6 +1,7 @@
 package repo
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -52,13 +53,19 @@ func (s shell) manager(folder string, edits ...string) (source string) {
 	return source
 }
 
-// exampleModule copies the example.
-func exampleModule(t *testing.T) shell {
+// besideClone returns an empty folder, with XIDLAB set to the path of this clone.
+func besideClone(t *testing.T) shell {
 	clone, err := os.Getwd()
-	if err != nil {
+	dir := filepath.Join(t.TempDir(), "my module")
+	if err := errors.Join(err, os.Mkdir(dir, 0o777)); err != nil {
 		t.Fatal(err)
 	}
-	s := shell{t, filepath.Join(t.TempDir(), "my module"), []string{"XIDLAB=" + clone, "GOWORK=off"}}
+	return shell{t, dir, []string{"XIDLAB=" + clone, "GOWORK=off"}}
+}
+
+// exampleModule copies the example.
+func exampleModule(t *testing.T) shell {
+	s := besideClone(t)
 	s.manager("mine")
 	for _, name := range []string{"go.mod", "go.sum"} {
 		testfile.Write(t, filepath.Join(s.dir, name), testfile.Read(t, name))
@@ -68,11 +75,15 @@ func exampleModule(t *testing.T) shell {
 	return s
 }
 
-func TestExample(t *testing.T) {
-	testsize.Compiles(t)
-	atRoot(t)
-	t.Parallel()
-	s := exampleModule(t)
+// install adds xidlab to a new module with the README's commands, and copies the example.
+func (s shell) install() {
+	s.expect("set -e; "+block(s.T, testfile.Read(s.T, "README.md"), "sh", 1), 0)
+	s.manager("mine")
+}
+
+// followReadme runs the commands of the README's section "Your own design".
+func (s shell) followReadme() {
+	s.install()
 	want := [][]string{
 		{`mine: conformance suite: [1-9]\d* passed, 0 failed`, `skipped for lack of (?s:.*)core.Retainer`},
 		{`mine`, `complete`},
@@ -82,9 +93,18 @@ func TestExample(t *testing.T) {
 	if testsize.Long() { // all workloads, and so a scorecard
 		want[2] = []string{`\nmine +0 in .* grows\n`, `mine does not run .*core.Retainer`}
 	}
-	for i, line := range slices.Collect(strings.Lines(block(t, testfile.Read(t, "README.md"), "sh", 2))) {
+	for i, line := range slices.Collect(strings.Lines(block(s.T, testfile.Read(s.T, "README.md"), "sh", 2))) {
 		s.expect(shortened(line), 0, want[i]...)
 	}
+	s.expect("go tool benchstat -col /variant results/*/*.bench", 0, `mine`)
+}
+
+func TestExample(t *testing.T) {
+	testsize.Compiles(t)
+	atRoot(t)
+	t.Parallel()
+	s := besideClone(t)
+	s.followReadme()
 	s.expect("cat report.html", 0, `keeps a commit log in one slice`, `\d+ conformance checks`, `-save results -with ./mine`)
 	if testsize.Long() { // the terminal shows only the first caveats
 		s.expect("cat report.html", 0, `mine\s+lacks\s[^:]*Retainer`)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"flag"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -17,14 +16,13 @@ import (
 
 var install = flag.Bool("install", false, "test the installation: needs git and the module proxy, and compiles xidlab again")
 
-// TestInstallation follows the README in empty folders.
+// TestInstallation follows the README and the tutorial in empty folders, with a repository and a commit.
 func TestInstallation(t *testing.T) {
 	atRoot(t)
 	if !*install {
 		t.Skip("needs git and the module proxy: run with -install")
 	}
 	const host = "git.example.test"
-	release := module.Version{Path: host + "/xidlab.git", Version: "v0.2.0"}
 	root := t.TempDir()
 	repository := filepath.Join(root, "xidlab")
 	clone := shell{t, ".", []string{
@@ -34,31 +32,44 @@ func TestInstallation(t *testing.T) {
 		"[user]\nname = test\nemail = test@example.test\n[url \"file://"+root+"\"]\ninsteadOf = https://"+host+"\n[safe]\ndirectory = *\n")
 	const commit = "git init -q && git add -A && git commit -qm release"
 	clone.expect(`mkdir "$ROOT/xidlab" && git ls-files -zco --exclude-standard | tar -c --null -T - | tar -x -C "$ROOT/xidlab" &&
-		cd "$ROOT/xidlab" && `+commit+" && git tag "+release.Version, 0)
+		cd "$ROOT/xidlab" && `+commit, 0)
 	value := func(line string) string { return strings.TrimSpace(clone.expect(line, 0)) }
 	proxies := "file://" + value("go env GOMODCACHE") + "/cache/download," + value("go env GOPROXY")
+	// No tag names the commit, so go.mod is invalid until go mod tidy has replaced the hash by this version.
+	release := module.Version{Path: host + "/xidlab.git", Version: value(
+		`TZ=UTC git -C "$ROOT/xidlab" log --abbrev=12 --date=format-local:%Y%m%d%H%M%S --format=v0.0.0-%cd-%h`)}
 
 	// Each user starts with an empty module cache. Its path is the same, so they share builds.
 	user := func(t *testing.T, env ...string) shell {
 		s := shell{t, t.TempDir(), slices.Concat(clone.env, []string{
-			"XIDLAB=" + release.String(), "GOMODCACHE=" + filepath.Join(root, "modules"), "GOFLAGS=-modcacherw", "GOSUMDB=off",
+			"GOMODCACHE=" + filepath.Join(root, "modules"), "GOFLAGS=-modcacherw", "GOSUMDB=off",
 		}, env)}
-		s.expect(`rm -rf "$ROOT/modules"; set -e; `+block(t, testfile.Read(t, "README.md"), "sh", 1), 0)
-		s.expect(regexp.MustCompile(`mkdir mine .*`).FindString(testfile.Read(t, "docs/tutorial.md")), 0)
-		s.expect("go tool xbench version", 0, `^xbench v0\.2\.0,`)
-		s.expect(shortened("go tool xbench run -with ./mine -variant mine -json -plots=false"), 0, `"xbench": *"v0\.2\.0"`, `"variant": *"mine"`)
+		s.expect(`rm -rf "$ROOT/modules"`, 0)
 		return s
 	}
-	t.Run("git URL", func(t *testing.T) { user(t, "GOPRIVATE="+host, "GOPROXY="+proxies) })
+	t.Run("git URL", func(t *testing.T) {
+		hash := value(`git -C "$ROOT/xidlab" rev-parse --short HEAD`)
+		s := user(t, "XIDLAB="+release.Path+"@"+hash, "GOPRIVATE="+host, "GOPROXY="+proxies)
+		s.followReadme()
+		s.expect("go tool xbench version", 0, `^xbench `+release.Version+`,`)
+		s.expect("cat results/*/*Z.json", 0, `"xbench": *"`+release.Version+`"`)
+		s.dir = t.TempDir()
+		s.followTutorial()
+	})
 	t.Run("module zip", func(t *testing.T) {
 		var archive bytes.Buffer
 		if err := zip.CreateFromDir(&archive, release, repository); err != nil {
 			t.Fatal(err)
 		}
-		for ext, text := range map[string]string{".zip": archive.String(), ".mod": testfile.Read(t, "go.mod"), ".info": `{"Version":"v0.2.0"}`} {
+		info := `{"Version":"` + release.Version + `"}`
+		for ext, text := range map[string]string{".zip": archive.String(), ".mod": testfile.Read(t, "go.mod"), ".info": info} {
 			testfile.Write(t, filepath.Join(root, "proxy", release.Path, "@v", release.Version+ext), text)
 		}
-		s := user(t, "GOPROXY=file://"+root+"/proxy,"+proxies)
+		s := user(t, "XIDLAB="+release.String(), "GOPROXY=file://"+root+"/proxy,"+proxies)
+		s.install()
+		s.expect("go tool xbench version", 0, `^xbench `+release.Version+`,`)
+		s.expect(shortened("go tool xbench run -with ./mine -variant mine -json -plots=false"), 0,
+			`"xbench": *"`+release.Version+`"`, `"variant": *"mine"`)
 		s.expect(shortened("go tool xbench explore -with ./mine -variant mine"), 0, `complete`)
 	})
 

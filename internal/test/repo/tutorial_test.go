@@ -13,22 +13,22 @@ import (
 
 var fencedBlock = regexp.MustCompile("(?s)```(\\w+)\n(.*?)```")
 
-// TestTutorial runs each command of the tutorial, applies each diff, and compares each block of
-// the language "output" with what the command before it has printed.
+// TestInstallation follows the tutorial with a git URL instead of a path.
 func TestTutorial(t *testing.T) {
 	testsize.Compiles(t)
 	atRoot(t)
 	t.Parallel()
-	clone, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := shell{t, t.TempDir(), []string{
-		"XIDLAB=" + clone, "GOWORK=off", "GIT_CONFIG_GLOBAL=" + os.DevNull,
-		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.test", "GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.test",
-	}}
+	s := besideClone(t)
+	s.env = append(s.env, "GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.test",
+		"GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.test")
+	s.followTutorial()
+}
+
+// followTutorial runs each command of the tutorial, applies each diff, and compares each block of
+// the language "output" with what the command before it has printed.
+func (s shell) followTutorial() {
 	out, compared := "", 0
-	for _, block := range fencedBlock.FindAllStringSubmatch(testfile.Read(t, "docs/tutorial.md"), -1) {
+	for _, block := range fencedBlock.FindAllStringSubmatch(testfile.Read(s.T, "docs/tutorial.md"), -1) {
 		switch language, text := block[1], block[2]; language {
 		case "sh":
 			for line := range strings.Lines(text) {
@@ -38,12 +38,12 @@ func TestTutorial(t *testing.T) {
 			s.patch(filepath.Join(s.dir, "mine", "mine.go"), text)
 		case "output":
 			if compared++; !strings.Contains(out, text) {
-				t.Errorf("the tutorial shows\n%s\nbut the command prints\n%s", text, out)
+				s.Errorf("the tutorial shows\n%s\nbut the command prints\n%s", text, out)
 			}
 		}
 	}
 	if compared == 0 || !strings.Contains(out, "FAIL: against HEAD") {
-		t.Errorf("%d outputs were compared, and the last command printed\n%s", compared, out)
+		s.Errorf("%d outputs were compared, and the last command printed\n%s", compared, out)
 	}
 }
 
