@@ -99,7 +99,7 @@ func TestResult(t *testing.T) {
 		run := load(t, "result.json", result.Load)
 		holds(t, run, testfile.Read(t, "result.json"))
 		writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
-	}, "8fed4c3", "90c6cc2", "59fa929", "9177428")
+	}, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e")
 }
 
 func TestCompressedResult(t *testing.T) {
@@ -107,12 +107,18 @@ func TestCompressedResult(t *testing.T) {
 	holds(t, load(t, "result.json.gz", result.Load), testfile.Read(t, "result.json"))
 }
 
+func TestResultWithCurve(t *testing.T) {
+	unpack(t, "088adb4e")
+	holds(t, load(t, "curve-result.json", result.Load), testfile.Read(t, "curve-result.json"))
+}
+
 func TestEvidence(t *testing.T) {
 	for release, kinds := range map[string][]string{
-		"8fed4c3": {"explore", "mistakes", "mutants", "check", "isolation", "selftest"},
-		"90c6cc2": {"explore", "check", "selftest"},
-		"59fa929": {"explore", "check", "prediction"},
-		"9177428": {"check"},
+		"8fed4c3":  {"explore", "mistakes", "mutants", "check", "isolation", "selftest"},
+		"90c6cc2":  {"explore", "check", "selftest"},
+		"59fa929":  {"explore", "check", "prediction"},
+		"9177428":  {"check"},
+		"088adb4e": {"check"},
 	} {
 		eachRelease(t, func(t *testing.T) {
 			for _, kind := range kinds {
@@ -151,7 +157,7 @@ func TestFailedRecording(t *testing.T) {
 }
 
 func TestGate(t *testing.T) {
-	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428")
+	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e")
 }
 
 func opensGateFiles(t *testing.T) {

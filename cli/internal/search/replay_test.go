@@ -41,6 +41,8 @@ func TestReplaysOfLaterReleases(t *testing.T) {
 		{"59fa929", "epoch/session-commits-by-store", "session-commit", explore.NotLinearizable},
 		{"9177428", "epoch/csn-from-clock", "csn-overtaken", breach},
 		{"9177428", "epoch/oldest-csn-no-push", "csn-guard", breach},
+		{"088adb4e", "rwmutex/group-one-by-one", "group", explore.NotLinearizable},
+		{"088adb4e", "epoch/csn-from-clock", "csn-overtaken", breach},
 	} {
 		file := "testdata/" + c.release + "/" + strings.ReplaceAll(c.mutant, "/", "-") + "-" + c.program + ".json"
 		r, err := Replay(t.Context(), file, "xbench", variants.All)
