@@ -41,7 +41,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        os: [macos-latest, windows-latest]
+        include:
+          - {os: macos-latest, go: '1.26'}
+          - {os: windows-latest, go: '1.26'}
+          - {os: ubuntu-latest, go: '1.27'}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -50,7 +53,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: ${{ matrix.go }}
       - run: go run ./cmd/xbench run
       - run: go test ./...
         if: ${{ !cancelled() }}
