@@ -90,7 +90,6 @@ func modelSetup(seed uint64) setup {
 
 //ci:skip race -- It runs one goroutine at a time.
 func TestAgainstModel(t *testing.T) {
-	defer testsize.RelaxGC()()
 	seeds := testsize.Pick[uint64](45, 4500)
 	// The specification accepts more old snapshots than the small variants, which compact their logs at once.
 	exact := []variants.Variant{{Name: "spec", New: func() core.Manager { return spec.New() }}}
@@ -110,7 +109,6 @@ func TestModelInterruptsAnAssertion(t *testing.T) {
 //
 //ci:skip sim,race -- It runs one goroutine at a time, at the shipped sizes.
 func TestModelAtExtremes(t *testing.T) {
-	defer testsize.RelaxGC()()
 	seed := uint64(1 << 32)
 	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
 		names := []string{v.Name}

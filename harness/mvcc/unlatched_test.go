@@ -61,7 +61,8 @@ func TestUnlatchedReadsUseTheCopy(t *testing.T) {
 	}
 }
 
-func copies[V int64 | uint32 | float64 | *int | string | [1]int64](opt Options) int {
+// The compiler needs seconds for each further type of a store, so most types are only given to isWord.
+func copies[V int64 | string](opt Options) int {
 	var zero V
 	s := Open[V](epoch.New(), opt)
 	wantError(s.Fill("c", 3, zero), nil)
@@ -70,10 +71,13 @@ func copies[V int64 | uint32 | float64 | *int | string | [1]int64](opt Options) 
 
 func TestOnlyWordsGetCopies(t *testing.T) {
 	on := Options{Unlatched: true}
-	got := []int{copies[int64](on), copies[float64](on), copies[int64](Options{Hints: true}),
-		copies[uint32](on), copies[*int](on), copies[string](on), copies[[1]int64](on)}
-	if want := []int{3, 3, 0, 0, 0, 0, 0}; !slices.Equal(got, want) {
+	got := []int{copies[int64](on), copies[int64](Options{Hints: true}), copies[string](on)}
+	if want := []int{3, 0, 0}; !slices.Equal(got, want) {
 		t.Errorf("got %v copies, want %v", got, want)
+	}
+	words := []bool{isWord[float64](), isWord[uint32](), isWord[*int](), isWord[[1]int64]()}
+	if want := []bool{true, false, false, false}; !slices.Equal(words, want) {
+		t.Errorf("isWord returns %v, want %v", words, want)
 	}
 }
 

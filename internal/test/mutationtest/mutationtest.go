@@ -78,7 +78,8 @@ func (p *Package) Build(t *testing.T, dir string) Binary {
 	text, err := json.Marshal(map[string]map[string]string{"Replace": replace})
 	must(t, err)
 	must(t, os.WriteFile(overlay, text, 0o666))
-	cmd := exec.Command("go", "test", "-c", "-vet=off", "-tags="+strings.Join(p.tags, ","), "-overlay", overlay, "-o", binary, dir)
+	cmd := exec.Command("go", "test", "-c", "-vet=off", "-ldflags=-s", "-tags="+strings.Join(p.tags, ","),
+		"-overlay", overlay, "-o", binary, dir)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("the mutants do not build: %v\n%s", err, out)
 	}
