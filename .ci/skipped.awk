@@ -12,8 +12,8 @@ function add(alternative,    levels, parts) {
 
 $0 == "//ci:skip-package race" { next }
 /^\/\/ci:/ {
-	if ($1 != "//ci:skip" || $2 "," !~ /^((sim|race|invariants),)+$/ || ($3 == "--" ? NF < 4 : NF != 3))
-		fail($0 ": write //ci:skip BUILD,... and then -- REASON or a pattern; the builds are sim, race and invariants")
+	if ($1 != "//ci:skip" || $2 "," !~ /^((sim|race|fallbacks),)+$/ || ($3 == "--" ? NF < 4 : NF != 3))
+		fail($0 ": write //ci:skip BUILD,... and then -- REASON or a pattern; the builds are sim, race and fallbacks")
 	else if (!index($2, build)) next
 	else if ($3 == "--") pending = 1
 	else add($3)

@@ -52,6 +52,7 @@ func TestParametersReachTheManagers(t *testing.T) {
 	}
 }
 
+//ci:skip sim -- Other tests run the suite on small sizes of these variants, which reach more code.
 func TestManagersWithParameters(t *testing.T) {
 	defer testsize.RelaxGC()()
 	for _, name := range []string{"sharded/shards=64", "epoch/block=512/padding=false"} {

@@ -10,11 +10,12 @@ import (
 )
 
 // These checks of the suite have one goroutine. The suite is one or two levels below the test that runs it.
+// The variants' tests have two levels, and the step sim runs them for their assertions.
 //
-//ci:skip sim,race ./^(Promises|Cases|Misuse|Specification)$
-//ci:skip sim,race ././^(Promises|Cases|Misuse|Specification)$
+//ci:skip sim,race ./^(Promises|Cases|Misuse|(Session)?Specification)$
+//ci:skip race ././^(Promises|Cases|Misuse|(Session)?Specification)$
 //ci:skip sim,race ./^Serializability$/(^a_committed_transaction_is_tracked|^each_|on_one_thread$)
-//ci:skip sim,race ././^Serializability$/(^a_committed_transaction_is_tracked|^each_|on_one_thread$)
+//ci:skip race ././^Serializability$/(^a_committed_transaction_is_tracked|^each_|on_one_thread$)
 
 func newLockedSpec() core.Manager { return spectest.New() }
 

@@ -15,7 +15,7 @@ func liveBytes() int64 {
 	return int64(m.HeapAlloc)
 }
 
-//ci:skip sim,race,invariants -- It measures the heap of one goroutine.
+//ci:skip sim,race -- It measures the heap of one goroutine.
 func TestHeapReturnsAfterBurst(t *testing.T) {
 	const kept = 256 << 10 // for the noise of the runtime; each burst leaves megabytes without a trim
 	for name, c := range map[string]struct {

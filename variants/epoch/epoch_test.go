@@ -14,6 +14,10 @@ import (
 
 // TestSmall runs the kit where the rare paths are common: a segment is made,
 // passed and dropped every few transactions, a block of xids is used up or sealed.
+// The step coverage runs its sequential checks with the tags of the step sim.
+//
+//ci:skip sim ^TestSmall$/./^(Promises|Cases|Misuse|(Session)?Specification)$
+//ci:skip sim ^TestSmall$/./^Serializability$/(^a_committed_transaction_is_tracked|^each_|on_one_thread$)
 func TestSmall(t *testing.T) {
 	defer testsize.RelaxGC()()
 	for _, o := range []Options{

@@ -32,7 +32,7 @@ func small(names []string) []string {
 	return strings.Split(strings.ReplaceAll(strings.Join(names, ","), "rows=100000", "rows=1000"), ",")
 }
 
-//ci:skip sim -- It runs the workloads, and explores nothing.
+//ci:skip fallbacks -- Other tests use the same files with fewer workloads.
 func TestCatalogueInRunAndCompare(t *testing.T) {
 	dir := t.TempDir()
 	names := small(usable(t, workloads.Run, "-o", dir))
@@ -54,7 +54,7 @@ func TestCatalogueInRunAndCompare(t *testing.T) {
 	}
 }
 
-//ci:skip sim -- It runs the workloads, and explores nothing.
+//ci:skip fallbacks -- Other tests use the same files with fewer workloads.
 func TestCatalogueInCheck(t *testing.T) {
 	t.Chdir(t.TempDir())
 	names, inv := usable(t, workloads.Check), testInvocation(nil, nil)

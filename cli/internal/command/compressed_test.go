@@ -29,7 +29,7 @@ func compress(t *testing.T, file string) string {
 
 // TestCompressedResults: a command answers for a compressed file as for the original.
 //
-//ci:skip sim -- It mostly draws or plans.
+//ci:skip fallbacks -- It mostly draws or plans.
 func TestCompressedResults(t *testing.T) {
 	t.Chdir(t.TempDir())
 	succeed(t, brief(base.ResultsDir, "-workload", "txn", "-variant", "rwmutex,epoch", "-plots=false")...)

@@ -12,7 +12,7 @@ import (
 // TestExplain: the counters are in the output after the tables, and in the files;
 // without the flag they are in neither.
 //
-//ci:skip sim -- It mostly draws or plans.
+//ci:skip fallbacks -- It mostly draws or plans.
 func TestExplain(t *testing.T) {
 	for _, c := range []struct {
 		name  string

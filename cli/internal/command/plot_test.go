@@ -16,7 +16,7 @@ import (
 
 // TestPlotKinds: pictures one by one, into a folder or a file, and what is refused.
 //
-//ci:skip sim -- It mostly draws or plans.
+//ci:skip fallbacks -- It mostly draws or plans.
 func TestPlotKinds(t *testing.T) {
 	dir := t.TempDir()
 	succeed(t, brief(dir, "-workload", "txn-snapshot/active=0,txn-snapshot/active=16", "-variant", variants.All[0].Name)...)

@@ -43,7 +43,7 @@ func TestBadStageFlags(t *testing.T) {
 	}
 }
 
-//ci:skip sim -- It mostly draws or plans.
+//ci:skip fallbacks -- It mostly draws or plans.
 func TestResumeKeepsFinishedStages(t *testing.T) {
 	dir, inv := t.TempDir(), withShortCheck(testInvocation(nil, nil))
 	ctx, cancel := context.WithCancel(t.Context())

@@ -16,7 +16,7 @@ import (
 	"xidlab/internal/test/testfile"
 )
 
-//ci:skip sim -- It mostly draws or plans.
+//ci:skip fallbacks -- It mostly draws or plans.
 func TestRunEndsInAnAnswer(t *testing.T) {
 	dir := t.TempDir()
 	out, log := succeed(t, brief(dir, "-threads", "1,2", "-slices", "1", "-variant", "rwmutex,epoch")...)

@@ -56,7 +56,7 @@ func TestUnusableNew(t *testing.T) {
 	}
 }
 
-//ci:skip sim -- It mostly draws or plans.
+//ci:skip fallbacks -- It mostly draws or plans.
 func TestOutputsLabelModels(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const label = "procarray (PostgreSQL 14) is a model of a design"
@@ -112,7 +112,7 @@ func withBare(t *testing.T, source string) func(line string, code int, want stri
 
 const oneSample = "run -threads 1 -slices 1 -duration 1ms -pinned=false -check=false "
 
-//ci:skip sim -- It mostly draws or plans.
+//ci:skip fallbacks -- It mostly draws or plans.
 func TestSkippedWorkNeverPasses(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect := withBare(t, "")

@@ -33,9 +33,9 @@ func TestSkipDirectives(t *testing.T) {
 		testfile.Write(t, filepath.Join(s.dir, name), text)
 	}
 	for build, want := range map[string]string{
-		"sim":        "TestParts TestParts/a",
-		"race":       "TestParts TestParts/a TestParts/a/c TestParts/b TestParts/b/c",
-		"invariants": "TestParts TestParts/a TestParts/a/c TestParts/b TestParts/b/c TestWhole",
+		"sim":       "TestParts TestParts/a",
+		"race":      "TestParts TestParts/a TestParts/a/c TestParts/b TestParts/b/c",
+		"fallbacks": "TestParts TestParts/a TestParts/a/c TestParts/b TestParts/b/c TestWhole",
 	} {
 		pattern := `$(grep -E '^(//ci:|func Test)' m_test.go | awk -v build=` + build + ` -f skipped.awk)`
 		out := s.expect(`go test -vet=off -v -skip "`+pattern+`"`, 0)

@@ -19,7 +19,7 @@ var matrix = flag.Bool("matrix", false, "run every check on every mutant, not on
 // Every mutant is killed by the conformance kit. The table says by what, after
 // how many operations of that check.
 //
-//ci:skip sim,invariants -- The step mutants requires these kills.
+//ci:skip sim -- The step mutants requires these kills.
 func TestKilled(t *testing.T) {
 	if len(All) != int(mistakes)-1 {
 		t.Errorf("%d mutants for %d mistakes", len(All), mistakes-1)
