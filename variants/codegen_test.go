@@ -307,7 +307,7 @@ func (m *module) compile(packages []listed) machineCode {
 			name, _, isCode := strings.Cut(line, " STEXT ")
 			function = ""
 			if isCode && strings.HasPrefix(name, pkg+".") {
-				function = name
+				function = callSite.ReplaceAllString(name, "")
 			}
 			continue
 		}
@@ -332,6 +332,10 @@ var (
 	frame  = regexp.MustCompile(`\$-?[0-9]+, (SP|RSP|X2)`)
 	target = regexp.MustCompile(`[\t ][0-9]+$`) // of a jump
 	number = regexp.MustCompile(`autotmp_[0-9]+`)
+
+	// Go 1.27 names each inlined copy of a closure by a hash of its call site, which an edited source moves.
+	// The copies are compared together.
+	callSite = regexp.MustCompile(`#[\w+/=]+#`)
 )
 
 // normal returns an instruction without what may differ between equal sources:
