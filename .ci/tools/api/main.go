@@ -74,7 +74,7 @@ func compare(oldDir, newDir, list string) (problems []string, err error) {
 func load(dir, tags string) (*apidiff.Module, error) {
 	loaded, err := packages.Load(&packages.Config{
 		Dir: dir, BuildFlags: []string{"-buildvcs=false", "-tags=" + tags},
-		Env: append(os.Environ(), "GOWORK=off", "CGO_ENABLED=0"),
+		Env:  append(os.Environ(), "GOWORK=off", "CGO_ENABLED=0"),
 		Mode: packages.NeedName | packages.NeedModule | packages.NeedTypes | packages.NeedImports | packages.NeedDeps,
 	}, "./...")
 	if err != nil {
