@@ -11,6 +11,8 @@ import (
 )
 
 // TestLockedReturnMemory: a burst of any structure leaves only fixed-size buffers behind.
+//
+//ci:skip race -- It runs one goroutine.
 func TestLockedReturnMemory(t *testing.T) {
 	for _, v := range locked[:2] { // each further shard has buffers of its own
 		open := func() fullManager { return v.open().(fullManager) }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"reflect"
 	"runtime"
+	"strings"
 	"testing"
 
 	"xidlab/core"
@@ -56,7 +57,8 @@ func TestParametersReachTheManagers(t *testing.T) {
 func TestManagersWithParameters(t *testing.T) {
 	defer testsize.RelaxGC()()
 	for _, name := range []string{"sharded/shards=64", "epoch/block=512/padding=false"} {
-		t.Run(name, func(t *testing.T) { coretest.RunSuite(t, found(t, name).New, true) })
+		level := strings.ReplaceAll(name, "/", ",") // with further levels, the patterns of //ci:skip would not match
+		t.Run(level, func(t *testing.T) { coretest.RunSuite(t, found(t, name).New, true) })
 	}
 }
 

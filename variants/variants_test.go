@@ -64,6 +64,8 @@ func variant(t testing.TB, name string) Variant {
 // TestTraceAgreement plays the recorded PostgreSQL workload in its one global
 // order. Every commit, every rollback and every sampled visibility probe at
 // every snapshot has the specification's answer.
+//
+//ci:skip race -- It runs one goroutine.
 func TestTraceAgreement(t *testing.T) {
 	tr, err := trace.Pgbench()
 	if err != nil {

@@ -126,6 +126,7 @@ func TestWrongOpenersFail(t *testing.T) {
 	}
 }
 
+//ci:skip sim,race -- The tests of the variants run the same layers.
 func TestOnlyAnOpenerGetsTheRoutedLayers(t *testing.T) {
 	open := func() core.Manager { return wrappingOpener{rwmutex.New(), func(s sound) core.Session { return s }} }
 	_, plain := suiteFor(newLockedSpec)

@@ -26,6 +26,8 @@ func TestFallback(t *testing.T) {
 }
 
 // TestFastPathsAreInlined: neither the choice between the clocks nor a package boundary costs a call.
+//
+//ci:skip sim,race -- It always compiles the normal build.
 func TestFastPathsAreInlined(t *testing.T) {
 	out, err := exec.Command("go", "build", "-tags=", "-race=false", "-gcflags=-m", ".").CombinedOutput()
 	if err != nil {

@@ -25,6 +25,8 @@ func cursorAt(m *Manager) core.Xid {
 // TestHorizonOfManyGuards: the horizon is exact while the table of slots grows and
 // shrinks, over frames and gaps. Nothing stays open, so a guard needs what lies from its
 // bound on.
+//
+//ci:skip race -- It runs one goroutine.
 func TestHorizonOfManyGuards(t *testing.T) {
 	m, rng := small(), rand.New(rand.NewPCG(1, 5))
 	var held []core.Guard
