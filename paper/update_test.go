@@ -111,7 +111,7 @@ func slower(t *testing.T, dir, variant string, by float64) (changed int) {
 				changed++
 			}
 		}
-		raw, err := json.MarshalIndent(run, "", " ")
+		raw, err := json.Marshal(run)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -70,7 +70,8 @@ var (
 	// "404 Not Found" is not among these, because go.mod may name a version that does not exist.
 	offline = regexp.MustCompile(`module lookup disabled by GOPROXY=off|GOPROXY list .* contains no entries` +
 		`|: Get "https?://[^"]*": |: reading https?://\S+: (40[1378]|429|5\d\d) ` +
-		`|^fatal: unable to access 'https?://.*(Could not resolve|Failed to connect)|^ssh: (Could not resolve|connect to)`)
+		`|^fatal: unable to access 'https?://.*(Could not resolve|Failed to connect)` +
+		`|^ssh: (Could not resolve|connect to)`)
 	// killed matches a compiler or linker that got SIGKILL, which is how Linux enforces a memory limit.
 	killed = regexp.MustCompile(`(compile|link|asm|cgo): signal: killed$`)
 )

@@ -41,7 +41,8 @@ func (p *runPlan) fitTables() error {
 	if l == nil || l.LeastBytes() <= limit/2 {
 		return nil
 	}
-	cause := fmt.Sprintf("%s needs at least %d MiB, and the cgroup allows %d MiB", l.Name(), l.LeastBytes()>>20, limit>>20)
+	cause := fmt.Sprintf("%s needs at least %d MiB, and the cgroup allows %d MiB",
+		l.Name(), l.LeastBytes()>>20, limit>>20)
 	rows := int64(l.Rows()) * (limit / 2) / l.LeastBytes() / oltp.MinRows * oltp.MinRows
 	remedy := fmt.Sprintf("use at most %d rows, or raise the memory limit", rows)
 	if l.LeastBytes() > limit {

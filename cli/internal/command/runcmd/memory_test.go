@@ -21,7 +21,8 @@ func TestTablesFitTheMemoryLimit(t *testing.T) {
 		mib                 int64
 		args, refusal, note string
 	}{
-		{512, "-workload ycsb-a/rows=10M", "needs at least 2822 MiB, and the cgroup allows 512 MiB: use at most 906000 rows", ""},
+		{512, "-workload ycsb-a/rows=10M",
+			"needs at least 2822 MiB, and the cgroup allows 512 MiB: use at most 906000 rows", ""},
 		{512, "-workload ycsb-b/rows=1k,txn,ycsb-a/rows=1814k,ycsb-c", "ycsb-a/rows=1814000 needs", ""},
 		{512, "-workload ycsb-a/rows=1813k", "", killed + "use at most 906000 rows"},
 		{512, "-workload ycsb-a/rows=907k", "", killed},
