@@ -66,10 +66,10 @@ func FailureLine(log string) string {
 var childFailed = regexp.MustCompile(`^make\S*: \*\*\* \[|exit status \d+$|^error: external filter|^fatal: Could not read from remote|aborted by hook|^husky - `)
 
 var (
-	// offline matches a download that got no answer, or whose server has failed or refused it. An answer such as
-	// "404 Not Found" is not among these, because go.mod may name a version that does not exist.
+	// offline matches a download that got no whole answer, or whose server has failed or refused it. "404 Not Found"
+	// counts only for a module's sources, since a query for a version that does not exist gets that answer too.
 	offline = regexp.MustCompile(`module lookup disabled by GOPROXY=off|GOPROXY list .* contains no entries` +
-		`|: Get "https?://[^"]*": |: reading https?://\S+: (40[1378]|429|5\d\d) ` +
+		`|: (Get|read) "https?://[^"]*": |: reading https?://\S+(: (40[1378]|429|5\d\d)|\.zip: (404|410)) ` +
 		`|^fatal: unable to access 'https?://.*(Could not resolve|Failed to connect)` +
 		`|^ssh: (Could not resolve|connect to)`)
 	// killed matches a compiler or linker that got SIGKILL, which is how Linux enforces a memory limit.
@@ -87,6 +87,7 @@ func Refusal(log string) string {
 			}
 		}
 		switch {
+		case strings.Contains(line, "cannot find module providing package"): // go.mod lacks it, or it is a typo
 		case offline.MatchString(line):
 			return "a Go module cannot be downloaded (" + line + "); connect to the network, set GOPROXY to a proxy " +
 				"that this machine can reach, or fill the module cache with go mod download"

@@ -230,5 +230,10 @@ func TestUnusablePackages(t *testing.T) {
 		s.expect(`GOMODCACHE="$PWD/none" GOPROXY=off "$XBENCH" `+args, 4, `cannot be downloaded .*go mod download\n`)
 	}
 	s.expect(`PATH= "$XBENCH" run -with ./mine`, 4, `there is no go command`)
+	// Without the tool line, go.mod lacks the modules of xbench, which adds them to a copy.
+	s.manager("typo", `"sync"`, `"sync"; _ "example.com/mvcc/absent"`)
+	s.expect(`printf 'module example.com/mvcc\ngo 1.26.0\nrequire xidlab v0.0.0\nreplace xidlab => "%s"\n' "$XIDLAB" >go.mod`, 0)
+	s.expect(`: >go.sum; GOMODCACHE="$PWD/none" GOPROXY=off "$XBENCH" run -with ./mine`, 4, `cannot be downloaded`)
+	s.expect(`cp "$XIDLAB/go.sum" . && GOPROXY=off "$XBENCH" run -with ./typo`, 2, `does not compile: .*mvcc/absent`)
 	s.expect(`rm go.sum && echo 'module other' >go.mod && "$XBENCH" run -with ./mine`, 2, `does not require a current xidlab: run go mod edit`)
 }
