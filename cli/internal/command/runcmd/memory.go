@@ -30,21 +30,25 @@ func (p *runPlan) largestTable() (largest *oltp.Load) {
 	return largest
 }
 
+// besideTables is what a run may need even with a tiny table, mostly for one cycle of the Go GC beside the ballast.
+const besideTables = 160 << 20
+
 // fitTables returns an error if a table alone exceeds the memory limit, because the kernel would kill the run without
-// a message. Old versions, garbage and the other workloads come on top, so a table of over half the limit gets a note.
+// a message. Old versions, garbage and the other workloads come on top, so a table near the limit gets a note.
 func (p *runPlan) fitTables() error {
 	limit := p.machine.limits.Memory
 	if limit == 0 {
 		return nil
 	}
-	l := p.largestTable()
-	if l == nil || l.LeastBytes() <= limit/2 {
+	l, room := p.largestTable(), min(limit/2, limit-besideTables)
+	if l == nil || l.LeastBytes() <= room {
 		return nil
 	}
-	cause := fmt.Sprintf("%s needs at least %d MiB, and the cgroup allows %d MiB",
-		l.Name(), l.LeastBytes()>>20, limit>>20)
-	rows := int64(l.Rows()) * (limit / 2) / l.LeastBytes() / oltp.MinRows * oltp.MinRows
-	remedy := fmt.Sprintf("use at most %d rows, or raise the memory limit", rows)
+	cause := fmt.Sprintf("%s needs over %d MiB, and the cgroup allows %d MiB", l.Name(), l.LeastBytes()>>20, limit>>20)
+	remedy := fmt.Sprintf("raise the memory limit to %d MiB", max(2*l.LeastBytes(), l.LeastBytes()+besideTables)>>20+1)
+	if rows := int64(l.Rows()) * room / l.LeastBytes() / oltp.MinRows * oltp.MinRows; rows > 0 {
+		remedy = fmt.Sprintf("use at most %d rows, or %s", rows, remedy)
+	}
 	if l.LeastBytes() > limit {
 		return fmt.Errorf("%s: %s", cause, remedy)
 	}

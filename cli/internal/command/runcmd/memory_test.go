@@ -22,15 +22,18 @@ func TestTablesFitTheMemoryLimit(t *testing.T) {
 		args, refusal, note string
 	}{
 		{512, "-workload ycsb-a/rows=10M",
-			"needs at least 2822 MiB, and the cgroup allows 512 MiB: use at most 906000 rows", ""},
+			"needs over 2822 MiB, and the cgroup allows 512 MiB: use at most 906000 rows", ""},
 		{512, "-workload ycsb-b/rows=1k,txn,ycsb-a/rows=1814k,ycsb-c", "ycsb-a/rows=1814000 needs", ""},
 		{512, "-workload ycsb-a/rows=1813k", "", killed + "use at most 906000 rows"},
 		{512, "-workload ycsb-a/rows=907k", "", killed},
 		{512, "-workload ycsb-a/rows=906k", "", ""},
 		{512, "-rows 1700000", "tpc-b/rows=1700000 needs", ""},
 		{512, "-workload ycsb-a/rows=10M -store", "ycsb-a/rows=10000000 needs", ""},
-		{512, "-workload ycsb-a/rows=10M -variant bare,epoch", "needs at least", ""},
+		{512, "-workload ycsb-a/rows=10M -variant bare,epoch", "needs over", ""},
 		{512, "-workload txn,ycsb-a/rows=10M -variant bare", "", ""}, // it cannot run the store
+		{256, "-workload ycsb-a/rows=453k", "", killed + "use at most 340000 rows, or raise the memory limit to 288 MiB"},
+		{288, "-workload ycsb-a/rows=453k", "", ""},
+		{128, "-rows 1000", "", killed + "raise the memory limit to 161 MiB"},
 		{16, "-workload txn", "", ""},
 		{0, "-rows 10000000", "", ""},
 	} {
