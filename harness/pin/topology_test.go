@@ -81,18 +81,21 @@ func TestTopologyKnown(t *testing.T) {
 
 func TestCoresFollowTheSiblingLists(t *testing.T) {
 	for _, c := range []struct {
-		name, coreIDs, siblings string
-		cores, order            []int
+		name, coreIDs, siblings, packages string
+		cores, order                      []int
 	}{
-		{"core_id restarts in a cluster", "0 0 1 1", "0 1 2 3", []int{0, 1, 2, 3}, []int{0, 1, 2, 3}},
-		{"it restarts with SMT", "0 0 0 0", "0-1 0-1 2-3 2-3", []int{0, 0, 2, 2}, []int{0, 2, 1, 3}},
-		{"it differs between siblings", "0 1 2 3", "0-1 0-1 2-3 2-3", []int{0, 0, 2, 2}, []int{0, 2, 1, 3}},
-		{"it is hidden", "-1 -1 -1 -1", "0-3 0-3 0-3 0-3", []int{0, 0, 0, 0}, []int{0, 1, 2, 3}},
-		{"it is right", "8 8 4 4", "0-1 0-1 2-3 2-3", []int{8, 8, 4, 4}, []int{0, 2, 1, 3}},
-		{"a list is unreadable", "0 0 1 1", "0 1 2 ?", []int{0, 0, 1, 1}, []int{0, 2, 1, 3}},
+		{"core_id restarts in a cluster", "0 0 1 1", "0 1 2 3", "0 0 0 0", []int{0, 1, 2, 3}, []int{0, 1, 2, 3}},
+		{"it restarts with SMT", "0 0 0 0", "0-1 0-1 2-3 2-3", "0 0 0 0", []int{0, 0, 2, 2}, []int{0, 2, 1, 3}},
+		{"it differs between siblings", "0 1 2 3", "0-1 0-1 2-3 2-3", "0 0 0 0", []int{0, 0, 2, 2}, []int{0, 2, 1, 3}},
+		{"it is hidden", "-1 -1 -1 -1", "0-3 0-3 0-3 0-3", "0 0 0 0", []int{0, 0, 0, 0}, []int{0, 1, 2, 3}},
+		{"it is right", "8 8 4 4", "0-1 0-1 2-3 2-3", "0 0 0 0", []int{8, 8, 4, 4}, []int{0, 2, 1, 3}},
+		{"it is right in two packages", "8 8 8 8", "0-1 0-1 2-3 2-3", "0 0 1 1", []int{8, 8, 8, 8}, []int{0, 2, 1, 3}},
+		{"a list is unreadable", "0 0 1 1", "0 1 2 ?", "0 0 0 0", []int{0, 0, 1, 1}, []int{0, 2, 1, 3}},
 	} {
 		sys := fstest.MapFS{"devices/system/cpu/online": {Data: []byte("0-3\n")}}
-		for file, values := range map[string]string{"core_id": c.coreIDs, "thread_siblings_list": c.siblings} {
+		for file, values := range map[string]string{
+			"core_id": c.coreIDs, "thread_siblings_list": c.siblings, "physical_package_id": c.packages,
+		} {
 			for id, value := range strings.Fields(values) {
 				sys[fmt.Sprintf("devices/system/cpu/cpu%d/topology/%s", id, file)] = &fstest.MapFile{Data: []byte(value)}
 			}
