@@ -95,9 +95,9 @@ variants/epoch/internal/prunes     : core variants/epoch/internal/clock variants
 variants/epoch/internal/commitlog  : core internal/sync internal/sync/atomic internal/invariants variants/epoch/internal/*
 variants/epoch                     : core core/ssi internal/sync internal/sync/atomic internal/invariants internal/tsc variants/epoch/internal/*
 variants/internal/slots    : core internal/sync internal/sync/atomic
-variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/mutation/fault internal/mutation variants/internal/*
+variants/internal/*        : core core/timestamp internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/mutation/fault internal/mutation variants/internal/*
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc variants/internal/slots
-variants                   : core core/ssi variants/* internal/parameter
+variants                   : core core/ssi core/timestamp variants/* internal/parameter
 harness/explore            : core core/spec internal/sched internal/format internal/horizon internal/lifecycle internal/onerow
 harness/check              : core harness/* internal/format internal/horizon
 harness/stress             : core harness/* internal/format internal/lifecycle internal/onerow internal/stack
