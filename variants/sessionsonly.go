@@ -2,8 +2,10 @@ package variants
 
 import (
 	"xidlab/core"
+	"xidlab/core/timestamp"
 	"xidlab/variants/hekaton"
 	"xidlab/variants/osic"
+	"xidlab/variants/pipeline"
 )
 
 // SessionsOnly lists the variants that offer only sessions and a horizon. Their managers have the
@@ -35,5 +37,22 @@ var SessionsOnly = []Variant{
 			Stale:    "a snapshot is valid only until Release",
 		},
 		New: func() core.Manager { return core.SessionsOnly{Design: hekaton.New()} },
+	},
+	{
+		Name:    "pipeline",
+		Summary: "commit timestamps without xids, published in order; sessions only",
+		Price: Price{
+			Snapshot: "reads the latest visible timestamp, and registers it in a table of its processor",
+			Blocks:   "readers are lock-free; a commit waits until the earlier commits have written their rows",
+			Order:    "none",
+			Memory:   "a word for each timestamp that has readers",
+			Stale:    "a snapshot is valid only until Release",
+			If:       "your rows have commit timestamps and no xids",
+		},
+		New: func() core.Manager { return core.SessionsOnly{Design: timestamp.Adapt(pipeline.New())} },
+		small: func() core.Manager {
+			small := pipeline.Options{Shards: 2, Bucket: 1, Share: 2, Spins: 1}
+			return core.SessionsOnly{Design: timestamp.Adapt(pipeline.With(small))}
+		},
 	},
 }

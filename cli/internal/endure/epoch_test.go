@@ -98,6 +98,25 @@ func TestEpochIsSteady(t *testing.T) {
 	}
 }
 
+func TestPipelineIsSteady(t *testing.T) {
+	inRealTime(t)
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cpus))
+	v, err := variants.Find("pipeline")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, goroutines := range []int{64, 1000} {
+		e := mustRun(t, Config{
+			New: v.New, Length: *length, Goroutines: goroutines, Cap: 16 << 20, StallLimit: StallLimit(64, cpus),
+			Patience: time.Minute, Clock: pin.NewClock(), Heap: LiveHeap, Progress: func(float64) {}, CPUTime: ReadCPUTime,
+		})
+		t.Logf("%d goroutines: peak heap %d KiB, longest stall %.1f s", goroutines, e.PeakHeap>>10, e.LongestStall)
+		if e.Grows || e.Stalls || e.Short || e.Violation != "" {
+			t.Errorf("not steady: Grows:%v Stalls:%v Short:%v %s", e.Grows, e.Stalls, e.Short, e.Violation)
+		}
+	}
+}
+
 // rises finds an upward trend of the heap far below the cap. A level heap swings widely, so the whole last
 // quarter must exceed the first two thirds, with a margin. A steady leak exceeds them by a fifth.
 func rises(intervals []result.Interval) bool {

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/core/timestamp"
 	"xidlab/internal/mutation"
 	"xidlab/internal/mutation/fault"
 	"xidlab/variants/internal/mutants/generated/commitcache"
@@ -16,6 +17,7 @@ import (
 	"xidlab/variants/internal/mutants/generated/epoch"
 	"xidlab/variants/internal/mutants/generated/hekaton"
 	"xidlab/variants/internal/mutants/generated/osic"
+	"xidlab/variants/internal/mutants/generated/pipeline"
 	"xidlab/variants/internal/mutants/generated/procarray"
 	"xidlab/variants/internal/mutants/generated/readview"
 	"xidlab/variants/internal/mutants/generated/rwmutex"
@@ -49,6 +51,10 @@ var Faults = slices.Concat(
 	}),
 	faultsOf("osic", func() core.Manager { return core.SessionsOnly{Design: osic.With(osic.Options{Log: 2, Cache: 1})} }),
 	faultsOf("hekaton", func() core.Manager { return core.SessionsOnly{Design: hekaton.New()} }),
+	faultsOf("pipeline", func() core.Manager {
+		small := pipeline.Options{Shards: 2, Bucket: 1, Share: 2, Spins: 1}
+		return core.SessionsOnly{Design: timestamp.Adapt(pipeline.With(small))}
+	}),
 )
 
 // Check reports edits that this build does not contain.
@@ -58,7 +64,7 @@ func check(files fs.FS) error {
 	for name, generated := range map[string]uint64{
 		"epoch": epoch.Edits, "rwmutex": rwmutex.Edits, "sharded": sharded.Edits, "ssi": ssi.Edits,
 		"procarray": procarray.Edits, "readview": readview.Edits, "commitcache": commitcache.Edits, "contract": contract.Edits,
-		"osic": osic.Edits, "hekaton": hekaton.Edits,
+		"osic": osic.Edits, "hekaton": hekaton.Edits, "pipeline": pipeline.Edits,
 	} {
 		all, err := mutation.Read(files, "edits/"+name+"*")
 		if err != nil {
