@@ -28,6 +28,7 @@ type Load struct {
 	zipf             float64
 	workers, readers int
 	flush, hold      time.Duration
+	work             time.Duration // of CPU time in each transaction
 	scan, hints      bool
 	single           bool               // a batch is one transaction
 	operations       func() []operation // drawn once; each worker starts at a random position
@@ -54,8 +55,9 @@ func (f preset) with(named parameter.Values) *Load {
 		updates: 100 - p["reads"], aborts: p["aborts"], zipf: p["skew"],
 		workers: int(p["workers"]), readers: int(p["readers"]), flush: time.Duration(p["flush"]),
 		hold: time.Duration(p["hold"]), scan: p["scan"] != 0, hints: p["hints"] != 0,
+		work: time.Duration(p["work"]),
 	}
-	l.single = l.flush > 0 // several flushes could outlast a sample
+	l.single = l.flush > 0 || l.work > 0 // several such transactions of every worker could outlast a sample
 	l.operations = sync.OnceValue(l.draw)
 	return l
 }
@@ -66,6 +68,15 @@ func (l *Load) WithLength(n int) *Load {
 	other.length, other.named = n, maps.Clone(l.named)
 	other.named["ops"] = float64(n)
 	return &other
+}
+
+// WithWork returns the workload with so much CPU time added to each transaction.
+func (l *Load) WithWork(d time.Duration) *Load {
+	named := maps.Clone(l.named)
+	named["work"] = float64(d)
+	other := l.with(named)
+	other.operations = l.operations
+	return other
 }
 
 // OneByOne returns the workload with one transaction in each step, so that a response time is that of one commit.

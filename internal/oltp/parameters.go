@@ -54,6 +54,8 @@ func (f preset) Parameters() []parameter.Spec {
 		{Key: "readers", Max: 256, About: "long readers"},
 		{Key: "flush", Kind: parameter.Duration, Max: float64(10 * time.Millisecond),
 			About: "wait before a writer commits"},
+		{Key: "work", Kind: parameter.Duration, Max: float64(time.Millisecond),
+			About: "CPU time added to a transaction", Note: "; it stands for your engine"},
 		{Key: "hold", Kind: parameter.Duration, Max: float64(time.Hour),
 			About: "time for which one reader stays open", Note: "; also the length of a sample"},
 		{Key: "scan", Kind: parameter.Bool, Max: 1, About: "the reader of hold scans the tables"},

@@ -28,7 +28,8 @@ type worker struct {
 	yield bool    // after the next operation
 	owed  float64 // grows by the per cent of aborts; the client rolls back when it reaches 100
 
-	uncounted int64 // steps that run.steps lacks
+	uncounted int64  // steps that run.steps lacks
+	computed  uint64 // keeps the compiler from removing the work
 
 	added              int64 // to each table, by committed transactions
 	commits, conflicts int64
@@ -111,6 +112,7 @@ func (w *worker) transact() error {
 	added := int32(0)
 	for i := 0; i < l.length && err == nil; i++ {
 		op := w.next()
+		w.computed = compute(w.computed, w.run.rounds)
 		if l.deposits {
 			err = w.deposit(txn, op)
 		} else {
