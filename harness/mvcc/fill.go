@@ -32,11 +32,15 @@ func (s *Store[V]) Fill(collection string, rows int, value V) error {
 	stripes := sc.rows.stripes
 	v := stripes[0].data.Read().chains.get(place{}).versions[0]
 	v.xminHint = committed
-	for i := range stripes {
-		d := stripes[i].data.Write()
-		for id := i; id < rows; id += len(stripes) {
+	stride := len(stripes) // visits the rows in their order in memory: by stripe, or by id if they have copies
+	if sc.filledRows != nil {
+		stride = 1
+	}
+	for i := range stride {
+		for id := i; id < rows; id += stride {
 			if id > 0 {
 				p := place{id: uint64(id)}
+				d := sc.rows.stripe(p).data.Write()
 				c := sc.chain(d, p)
 				if c == nil {
 					c = d.newChain(p)
