@@ -60,7 +60,7 @@ func lookOf(i int) look {
 // familiar are the built-in variants. Each has the look with its index in every run.
 var familiar = []string{
 	"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered", "procarray", "readview", "commitcache",
-	"epoch-tsc", "osic", "hekaton",
+	"epoch-tsc", "osic", "hekaton", "pipeline",
 }
 
 // ownLook returns the index of a variant's look. A hash of an unfamiliar name selects one of the spare looks.

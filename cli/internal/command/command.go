@@ -75,6 +75,7 @@ func process(inv *base.Invocation) int {
 // Execute runs the command and returns its exit code. On an error it writes one
 // line to stderr that says what is wrong, and what to do if that is not obvious.
 func Execute(ctx context.Context, inv *base.Invocation) int {
+	inv.Variants = base.WithoutNamesakes(inv.Variants)
 	if err := base.ValidateVariants(inv.Variants); err != nil {
 		fmt.Fprintln(inv.Log, "xbench:", err)
 		return exit.Usage

@@ -56,6 +56,15 @@ func HasVariant(list []variants.Variant, name string) bool {
 	return slices.ContainsFunc(list, func(v variants.Variant) bool { return v.Name == name })
 }
 
+// WithoutNamesakes drops each built-in variant with only sessions whose name another variant has. These names are not
+// reserved, since a program may have used one before xidlab did.
+func WithoutNamesakes(list []variants.Variant) []variants.Variant {
+	others := slices.DeleteFunc(slices.Clone(list), BuiltIn)
+	return slices.DeleteFunc(slices.Clone(list), func(v variants.Variant) bool {
+		return BuiltIn(v) && HasVariant(variants.SessionsOnly, v.Name) && HasVariant(others, v.Name)
+	})
+}
+
 // OwnVariants are those of xbench itself.
 var OwnVariants = slices.Concat(variants.All, variants.SessionsOnly)
 
@@ -151,15 +160,27 @@ func tryNew(v variants.Variant) (mistakes []string, err error) {
 	return mistypedMethods(a.Type()), nil
 }
 
+// An adapter is a result of timestamp.Adapt.
+type adapter interface{ Adapted() timestamp.Engine }
+
 // designOf returns the value that a user's New has returned.
 func designOf(m core.Manager) reflect.Value {
 	if only, ok := core.AsSessionsOnly(m); ok {
-		if adapter, ok := only.Design.(interface{ Adapted() timestamp.Engine }); ok {
-			return reflect.ValueOf(adapter.Adapted())
+		if a, ok := only.Design.(adapter); ok {
+			return reflect.ValueOf(a.Adapted())
 		}
 		return reflect.ValueOf(only.Design)
 	}
 	return reflect.ValueOf(m)
+}
+
+// HasTimestamps reports whether v is an engine with commit timestamps and no xids.
+func HasTimestamps(v variants.Variant) bool {
+	return v.New != nil && lifecycle.Ask(v.New, func(m core.Manager) bool {
+		only, _ := core.AsSessionsOnly(m)
+		_, ok := only.Design.(adapter)
+		return ok
+	})
 }
 
 // SessionsOnly reports whether v has no plain calls. It is false for a design of -with that is not compiled in.

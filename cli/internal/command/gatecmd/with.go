@@ -64,7 +64,8 @@ func (f *gateFlags) gated(inv *base.Invocation) (names, packages []string, err e
 	}
 	chosen, err := inv.ChosenVariants(f.variant)
 	for _, v := range chosen {
-		if base.BuiltIn(v) && base.SessionsOnly(v) && f.variant == "" && f.brief() {
+		if base.BuiltIn(v) && base.SessionsOnly(v) && f.variant == "" && (f.brief() || base.HasTimestamps(v)) {
+			// The released commits lack pipeline, and must remain usable as a base with the same budget.
 			continue
 		}
 		if !base.BuiltIn(v) || base.Tuned(v.Name) {
