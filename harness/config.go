@@ -16,7 +16,8 @@ import (
 // A workload with a method Reusable() is set up once for all samples of a case. One with a method
 // LongSamples() gets the longer samples of a case with more threads than CPUs. If a method FixedWorkers() int
 // returns a positive number, that replaces Threads for its workload. If a method Hold() time.Duration does, each
-// sample of its throughput lasts at least so long, unless it reaches MemoryCap.
+// sample of its throughput lasts at least so long, unless it reaches MemoryCap. If a method Work() time.Duration gives
+// the CPU time of a step, the samples of more workers than CPUs last for several steps of each.
 type Config struct {
 	Variants []Variant       // the variants to measure; results are in the same order
 	Loads    []workload.Load // a variant skips the workloads that it does not support

@@ -231,6 +231,10 @@ func (s *schedule) window(t *task, k kind) time.Duration {
 	if k.sample == 0 {
 		window = max(window, hold(t.group[0].load))
 	}
+	// After the window, each worker ends its step. The rates of the workers add up to too much if that takes as long.
+	if l, ok := t.group[0].load.(interface{ Work() time.Duration }); ok && t.crowded {
+		window = max(window, 4*l.Work()*time.Duration(t.group[0].row.Threads)/time.Duration(len(s.cfg.CPUs)))
+	}
 	return window
 }
 

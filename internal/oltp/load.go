@@ -55,7 +55,7 @@ func (f preset) with(named parameter.Values) *Load {
 		updates: 100 - p["reads"], aborts: p["aborts"], zipf: p["skew"],
 		workers: int(p["workers"]), readers: int(p["readers"]), flush: time.Duration(p["flush"]),
 		hold: time.Duration(p["hold"]), scan: p["scan"] != 0, hints: p["hints"] != 0,
-		work: time.Duration(p["work"]),
+		work: time.Duration(p[WorkKey]),
 	}
 	l.single = l.flush > 0 || l.work > 0 // several such transactions of every worker could outlast a sample
 	l.operations = sync.OnceValue(l.draw)
@@ -73,7 +73,7 @@ func (l *Load) WithLength(n int) *Load {
 // WithWork returns the workload with so much CPU time added to each transaction.
 func (l *Load) WithWork(d time.Duration) *Load {
 	named := maps.Clone(l.named)
-	named["work"] = float64(d)
+	named[WorkKey] = float64(d)
 	other := l.with(named)
 	other.operations = l.operations
 	return other
@@ -117,6 +117,9 @@ func (l *Load) FixedWorkers() int { return l.workers }
 
 // Hold tells package harness for how long one reader should stay open, or 0. The reader lasts as long as a run.
 func (l *Load) Hold() time.Duration { return l.hold }
+
+// Work tells package harness the CPU time that is added to each transaction.
+func (l *Load) Work() time.Duration { return l.work }
 
 // Flush returns how long a writer waits before its commit.
 func (l *Load) Flush() time.Duration { return l.flush }

@@ -16,6 +16,9 @@ const (
 	MaxRows     = 10_000_000
 )
 
+// WorkKey names the parameter that adds CPU time to each transaction.
+const WorkKey = "work"
+
 // A preset has what distinguishes a family of workloads.
 type preset struct {
 	family           string
@@ -54,7 +57,7 @@ func (f preset) Parameters() []parameter.Spec {
 		{Key: "readers", Max: 256, About: "long readers"},
 		{Key: "flush", Kind: parameter.Duration, Max: float64(10 * time.Millisecond),
 			About: "wait before a writer commits"},
-		{Key: "work", Kind: parameter.Duration, Max: float64(time.Millisecond),
+		{Key: WorkKey, Kind: parameter.Duration, Max: float64(time.Millisecond),
 			About: "CPU time added to a transaction", Note: "; it stands for your engine"},
 		{Key: "hold", Kind: parameter.Duration, Max: float64(time.Hour),
 			About: "time for which one reader stays open", Note: "; also the length of a sample"},
