@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"xidlab/internal/format"
+	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/scorecard"
 )
@@ -23,6 +24,11 @@ func (d *drawing) sweep() (charts []*Chart) {
 		}
 		drawn = append(drawn, w.Key)
 		name := "sweep-" + fileName(w.Key)
+		if w.Key == oltp.WorkKey && len(d.run.Work) > 0 { // the user did not ask for it, so one plot is enough
+			all := d.sweepSpeedups(w.Key, name, w.Key, "throughput ratio")
+			charts = append(charts, all[max(len(all)-1, 0):]...)
+			continue
+		}
 		charts = append(charts, d.sweepRates(w.Key, name)...)
 		if w.Key != "ops" || w.OfVariant {
 			charts = append(charts, d.sweepSpeedups(w.Key, name, w.Key, "throughput ratio")...)
@@ -138,6 +144,9 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string,
 	c.logIfSpread(threads)
 	c.ticksAtPoints(func(place float64) string { return x.values[slices.Index(x.places, place)] })
 	d.caption(c, medianOf(slices.Min(counts), slices.Max(counts), samples)+conflicts(sweeps)+level+x.note)
+	if sweeps[0].Key == oltp.WorkKey && !sweeps[0].OfVariant {
+		c.caveat(scorecard.CPULimit(d.run))
+	}
 	return []*Chart{c}
 }
 

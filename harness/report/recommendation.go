@@ -15,6 +15,9 @@ import (
 // mostSentences limits the recommendation. Further sentences become caveats.
 const mostSentences = 3
 
+// The curve over work is one more.
+const curveSentences = 1
+
 // recommend fills the first screen from the main run.
 func (m *model) recommend(r *Report, only []string) {
 	var sentences, caveats []string
@@ -48,8 +51,12 @@ func (m *model) recommend(r *Report, only []string) {
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return slices.Contains(s.Variants, v) })
 	}
 	caveats = slices.Concat(caveats, m.designs().Notes(unlabelled), m.otherObjections())
+	most := mostSentences
+	if len(m.runs) > 0 && len(m.runs[0].Work) > 0 {
+		most += curveSentences
+	}
 	for i, s := range slices.Concat(sentences, caveats) {
-		if i < min(len(sentences), mostSentences) {
+		if i < min(len(sentences), most) {
 			r.Answer = append(r.Answer, literal(s))
 		} else {
 			r.Caveats = append(r.Caveats, literal(s))

@@ -48,7 +48,8 @@ func coversStages(newer, old *result.Run) bool {
 		}
 	}
 	return len(newer.Store) >= len(old.Store) && len(newer.Lengths) >= len(old.Lengths) &&
-		len(newer.Curve) >= len(old.Curve) && len(newer.Checks) >= len(old.Checks)
+		len(newer.Curve) >= len(old.Curve) && (len(newer.Work) > 0 || len(old.Work) == 0) &&
+		len(newer.Checks) >= len(old.Checks)
 }
 
 // otherObjections names growth and stalls that only other runs of the same code have shown.

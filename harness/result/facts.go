@@ -39,6 +39,8 @@ type DesignFacts struct {
 	Lacks    string `json:"lacks,omitempty"`    // interfaces with features, such as "core.Pinner,core.Recoverer"
 	// Adapted is set for a user's engine with only sessions. It may have features that its adapter lacks.
 	Adapted bool `json:"adapted,omitempty"`
+	// Timestamps is set for an engine of package core/timestamp, which needs no xids in the rows.
+	Timestamps bool `json:"timestamps,omitempty"`
 }
 
 // RunFacts say what a run measures, and how far it has come. Read them with [Run.About].
@@ -51,6 +53,10 @@ type RunFacts struct {
 	OneRule        bool `json:"one_rule,omitempty"`
 	Reduces        bool `json:"reduces,omitempty"`         // traces get a reduced form, if a variant needs that
 	PinningChecked bool `json:"pinning_checked,omitempty"` // the harness has looked for variants that pinning slows
+	WorkCurve      bool `json:"work_curve,omitempty"`      // the run is to measure [Stages.Work]
+	// Swept has the parameters of which the named workloads of the store have several values, such as "ops,work".
+	// Each value is ranked on its own.
+	Swept string `json:"swept,omitempty"`
 
 	Procs int `json:"procs,omitempty"` // GOMAXPROCS during the measurements; see [Run.Procs]
 	// Thinned is set if the default thread counts leave out cases that releases up to 0.5.0 measured on this machine.

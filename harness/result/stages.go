@@ -18,6 +18,8 @@ type Stages struct {
 	Lengths []Row `json:"lengths,omitempty"`
 	// Curve has the workloads of Store with fewer workers. These cases only show how the store scales.
 	Curve []Row `json:"curve,omitempty"`
+	// Work has one workload of Store with several values of its parameter work, for the variants of Final.
+	Work []Row `json:"work,omitempty"`
 	// Final has new samples of the cases of Store, for the baseline and the variants that may be the fastest.
 	Final []Row `json:"final,omitempty"`
 	// Clients has one case on the store for each variant, with the response times of single transactions.
@@ -53,6 +55,7 @@ func StoreStages() []Stage {
 		{"store", "store", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Store, &s.Lengths} }},
 		{"curve", "store with fewer workers", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Curve} }},
 		{"clients", "response times", true, func(s *Stages) []*[]Row { return []*[]Row{&s.Clients} }},
+		{"work", "store with added work", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Work} }},
 		{"final", "final", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Final} }},
 	}
 }

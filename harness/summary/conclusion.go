@@ -225,7 +225,7 @@ func (s *Summary) Caveats() (caveats []string) {
 	if len(most.meanless) > 0 {
 		caveats = append(caveats, "The mean leaves out "+format.List(most.meanless, "and")+".")
 	}
-	if most.Common > 1 && len(s.Variants) > 1 {
+	if s.showsMean(most) {
 		caveats = append(caveats, "The mean weighs all families of workloads equally; check those that resemble yours.")
 	}
 	if s.Run.Headline()[0].GC == "off" {

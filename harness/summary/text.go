@@ -74,12 +74,17 @@ func (s *Summary) table(shown int, compact bool) string {
 		if more := len(p.Cases) - shown; more > 0 {
 			t.Row(fmt.Sprintf("(%d more in the report)", more))
 		}
-		if p.Common > 1 && len(s.Variants) > 1 {
+		if s.showsMean(p) {
 			t.Row(s.row(p.Overall, compact)...)
 		}
 		t.Row()
 	}
 	return t.String()
+}
+
+// showsMean is false for a sweep, because a mean over the values of a parameter describes no engine.
+func (s *Summary) showsMean(p Panel) bool {
+	return p.Common > 1 && len(s.Variants) > 1 && s.Run.About().Swept == ""
 }
 
 // row shows the baseline's own throughput, and the speed-up of the other variants.

@@ -29,7 +29,8 @@ func Finalists(r *result.Run) []string {
 }
 
 // contenders returns the two fastest candidates, and those that may be the fastest of all, of the variants with
-// plain calls, or of those with all features. A variant must beat its design's default to be among them.
+// plain calls, of those with all features, or of all or the user's engines with commit timestamps. A variant must beat
+// its design's default to be among them.
 func (c *Card) contenders() []*Line {
 	all, basis := c.candidates(c.Lines)
 	if len(all) < 2 || !c.byStore(basis) {
@@ -46,6 +47,7 @@ func (c *Card) contenders() []*Line {
 		contenders = append(contenders, ranked[i]) // the recommendation quotes the best other design
 	}
 	fields := [][]*Line{ranked, only(ranked, c.hasPlainCalls)}
+	fields = append(fields, only(ranked, (*Line).hasTimestamps), only(ranked, (*Line).isUsersEngine))
 	if c.facts.OneRule {
 		fields = append(fields, only(ranked, (*Line).hasAllFeatures))
 	}

@@ -117,7 +117,7 @@ func (c *Card) Caveats() (caveats []string) {
 	add(slices.ContainsFunc(c.named, func(b rank.Case) bool { return rank.Unequal(c.run, b.Row) }), rank.UnequalWork)
 	add(unreliable, "? marks threads that often waited for a CPU.")
 	caveats = append(caveats, c.run.Caveats...)
-	add(c.objections() != "", c.worstCase())
+	add(c.objections() != "", c.adoptable().worstCase())
 	add(len(c.run.Endurance) > 0, "A verdict covers only the length of its run.")
 	add(rank.CPUs(c.run) > 0, "Nothing was measured beyond "+format.Plural(rank.CPUs(c.run), "CPU")+".")
 	return present(caveats...)

@@ -12,12 +12,17 @@ import (
 	"xidlab/internal/rank"
 )
 
-// Recommendation returns up to three paragraphs. The first opens with the choice, in a sentence that can be quoted
-// alone. The second is about missing features. The last names the variants that are ruled out, or
+// Recommendation returns up to four paragraphs. The first opens with the choice, in a sentence that can be quoted
+// alone. The curve over work and the missing features follow. The last names the variants that are ruled out, or
 // else the choice's worst case.
 func (c *Card) Recommendation() []string {
-	first := strings.Join(present(c.headline(), c.precision(), c.leftOut(), c.reliability()), " ")
-	return present(first, c.features(), cmp.Or(c.objections(), c.worstCase()))
+	c = c.adoptable()
+	first := []string{c.headline(), c.precision(), c.otherClass()}
+	if keys := c.sweptKeys(); len(keys) > 0 {
+		first = []string{c.sweepVerdicts(keys), c.xidsNeeded()}
+	}
+	opening := strings.Join(present(append(first, c.leftOut(), c.reliability())...), " ")
+	return present(opening, c.curve(), c.features(), cmp.Or(c.objections(), c.worstCase()))
 }
 
 func present(sentences ...string) []string {
@@ -34,6 +39,9 @@ func (c *Card) headline() string {
 	case oneMeasured:
 		return "No comparison: only " + c.Lines[0].Variant + " was measured."
 	case oneLeft:
+		if c.condition != "" {
+			return c.onlyOneOfItsClass()
+		}
 		return "Only " + ch.leader().Variant + " is left to choose."
 	case nothingShared:
 		return "No recommendation: no workload ran in full on every variant; -details shows what ran."
@@ -49,11 +57,13 @@ func (c *Card) headline() string {
 	}
 	switch {
 	case ch.outcome == fewSamples:
-		return fmt.Sprintf("%s leads %s, with %s.", leader.Variant, by, ratio)
+		return fmt.Sprintf("%s leads %s%s, with %s.", leader.Variant, by, c.condition, ratio)
 	case ch.outcome == allTie:
 		return "No winner: all variants " + tie
 	case len(ch.chosen) > 1:
-		return "Choose " + ch.alternatives() + ": they " + tie
+		return "Choose " + ch.alternatives() + c.condition + ": they " + tie
+	case c.condition != "":
+		return fmt.Sprintf("Choose %s%s: it has %s %s.", leader.Variant, c.condition, ratio, by)
 	case slices.Contains(ch.tied, rival) && !c.hasPlainCalls(rival):
 		return fmt.Sprintf("Choose %s: it has %s %s, and more features.", leader.Variant, ratio, by)
 	case len(ch.tied) > 1:
@@ -157,6 +167,8 @@ func (c *Card) features() string {
 	text := rank.MissingFeatures(c.run, names(c.Lines))
 	ch, leader := c.choose(only(c.Lines, (*Line).hasAllFeatures)), c.choice.leader()
 	switch {
+	case c.condition != "", len(c.sweptKeys()) > 0:
+		return text
 	case text == "", ch.leader() == nil, leader != nil && leader.Adapted, slices.Equal(ch.chosen, c.choice.chosen),
 		ch.outcome == allTie && c.choice.outcome == allTie:
 		return text
@@ -188,7 +200,7 @@ func (c *Card) objections() string {
 func (c *Card) worstCase() (sentence string) {
 	leader, cases := c.choice.leader(), slices.Concat(c.cases[:]...)
 	switch {
-	case leader == nil, len(c.named) == 1 && len(cases) == 1:
+	case leader == nil, len(c.named) == 1 && len(cases) == 1, len(c.sweptKeys()) > 0:
 		return ""
 	case leader.final != nil:
 		cases = c.final
@@ -201,7 +213,7 @@ func (c *Card) worstCase() (sentence string) {
 		if c.byStore(c.choice.basis) {
 			name, opening = c.storeName(b)+" on "+format.Plural(b.Row.Threads, "worker"), "In the store, the worst case"
 		}
-		for _, l := range c.Lines {
+		for _, l := range c.rivals() {
 			if l.sameDesign(leader) {
 				continue
 			}

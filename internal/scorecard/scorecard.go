@@ -46,7 +46,9 @@ type Card struct {
 	ownMix bool        // the cases of Store are among those, and not from the store stage
 	cases  [Settings][]rank.Case
 	final  []rank.Case // see final.go
-	choice choice      // among all variants
+	choice choice      // among all variants, unless there is a condition
+
+	condition string // under which the choice holds, as a clause; see adoptable.go
 }
 
 // A Line is the result of one variant.
@@ -230,7 +232,7 @@ func (l *Line) paired(other *Line, settings ...Setting) stats.Summary {
 // BestRival returns the fastest variant of another design in a setting, recommended or not, or nil.
 func (c *Card) BestRival(of *Line, s Setting) (rival *Line) {
 	lowest := math.Inf(1)
-	for _, l := range c.Lines {
+	for _, l := range c.rivals() {
 		if r := of.Over(l, s); r.N > 0 && r.Median < lowest && !l.sameDesign(of) {
 			rival, lowest = l, r.Median
 		}

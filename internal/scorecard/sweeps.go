@@ -66,7 +66,8 @@ func Sweeps(r *result.Run) []Sweep {
 	r = r.Without(failed)
 	var list []Sweep
 	for _, more := range [][]Sweep{
-		sweeps(r, false), sweeps(StoreCases(r), false), sweeps(r.StoreRun(), true), sweeps(r, true),
+		sweeps(r, false), sweeps(StoreCases(r), false), sweeps(storeRun(r, r.Work), false),
+		sweeps(r.StoreRun(), true), sweeps(r, true),
 	} {
 		list = append(list, slices.DeleteFunc(more, func(w Sweep) bool {
 			return slices.ContainsFunc(list, func(have Sweep) bool { return have.Key == w.Key })

@@ -187,7 +187,8 @@ func (c *Card) Legend() string {
 // Text returns the card for a terminal of 100 columns. Unless whole is set, it omits the caveats
 // that do not fit; see otherLines.
 func (c *Card) Text(whole bool) (text string) {
-	most := otherLines + max(len(c.Lines), 11)
+	own := c.adoptable() // the sentences on work and xids displace no caveat
+	most := otherLines + max(len(c.Lines), 11) + lines(own.curve()) + lines(own.otherClass())
 	for _, paragraph := range c.Recommendation() {
 		text += format.Paragraph("", 2, format.Line(paragraph))
 	}
@@ -198,6 +199,13 @@ func (c *Card) Text(whole bool) (text string) {
 			return all
 		}
 	}
+}
+
+func lines(paragraph string) int {
+	if paragraph == "" {
+		return 0
+	}
+	return strings.Count(format.Paragraph("", 2, paragraph), "\n")
 }
 
 // table aligns the lines. If the cells leave less room than usual, the gaps shrink first and

@@ -16,7 +16,7 @@ const headlineMode = "headline"
 
 // stagesOf returns the lists of cases in r.
 func stagesOf(r *result.Run) []*[]result.Row {
-	return []*[]result.Row{&r.Rows, &r.Store, &r.Lengths, &r.Curve, &r.Final, &r.Clients}
+	return []*[]result.Row{&r.Rows, &r.Store, &r.Lengths, &r.Curve, &r.Work, &r.Final, &r.Clients}
 }
 
 // storedVariants returns every variant that a stage of r names.

@@ -46,7 +46,7 @@ const (
 	manyWorkers = checkcmd.StoreWorkers
 	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
 	traceWeight   = 4
-	sessionWeight = 3 // likewise, with two workloads
+	sessionWeight = 2 // likewise, with two workloads
 )
 
 // configure resolves the flags into a plan. begun is the interrupted run to continue, or an empty one.
@@ -268,13 +268,20 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, m m
 	}
 	if !flagset.IsSet(f.set, "duration") {
 		cfg.Budget = defaultDuration(f, cfg)
-		if !f.quick && len(chosen) > len(variants.All) && len(cfg.CPUs) > 2 { // the run stays within five minutes
-			cfg.Budget -= time.Duration(min(len(only), len(variants.SessionsOnly))) * (runCheck + endurance)
+		if !f.quick && len(chosen) > len(variants.All) { // the run stays within five minutes
+			further := min(len(only), len(variants.SessionsOnly))
+			if len(cfg.CPUs) <= 2 { // such a run has room for two of them
+				further = max(further-2, 0)
+			}
+			cfg.Budget -= time.Duration(further) * (runCheck + endurance)
 		}
 	}
 	if store {
 		if p.planStore(f); !begunByOlder(begun) {
 			p.addStoreCurve(f.quick)
+		}
+		if p.final != nil && (len(begun.Rows) == 0 || begun.About().WorkCurve) { // an older release's run gains no cases
+			p.planWork()
 		}
 	}
 	if full && !f.quick && f.threads == "" && f.slices == 0 && !flagset.IsSet(f.set, "duration") {

@@ -3,6 +3,7 @@ package runcmd
 //ci:skip-package race
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"reflect"
@@ -83,27 +84,31 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 		threads                    []int
 		budget                     time.Duration
 	}{
-		{1, 1, 64, []int{1}, 150 * time.Second},
-		{2, 1, 64, []int{1, 2}, 150 * time.Second},
-		{4, 2, 128, []int{1, 2, 3, 4}, 208 * time.Second},
-		{8, 1, 256, []int{1, 2, 4, 8}, 208 * time.Second},
-		{16, 1, 512, []int{1, 2, 4, 8, 16}, 208 * time.Second},
-		{16, 2, 512, []int{1, 2, 4, 8, 16}, 208 * time.Second},
-		{12, 2, 384, []int{1, 2, 4, 8, 12}, 208 * time.Second},
-		{64, 2, 2048, []int{1, 2, 4, 16, 64}, 208 * time.Second},
-		{128, 2, 4096, []int{1, 4, 16, 64, 128}, 208 * time.Second},
-		{192, 1, 6144, []int{1, 4, 16, 64, 192}, 208 * time.Second},
-		{255, 1, 8160, []int{1, 4, 16, 64, 255}, 208 * time.Second}, // the store has two large counts
-		{256, 2, 8192, []int{1, 4, 16, 64, 256}, 208 * time.Second},
+		{1, 1, 64, []int{1}, 144 * time.Second},
+		{2, 1, 64, []int{1, 2}, 144 * time.Second},
+		{4, 2, 128, []int{1, 2, 3, 4}, 202 * time.Second},
+		{8, 1, 256, []int{1, 2, 4, 8}, 202 * time.Second},
+		{16, 1, 512, []int{1, 2, 4, 8, 16}, 202 * time.Second},
+		{16, 2, 512, []int{1, 2, 4, 8, 16}, 202 * time.Second},
+		{12, 2, 384, []int{1, 2, 4, 8, 12}, 202 * time.Second},
+		{64, 2, 2048, []int{1, 2, 4, 16, 64}, 202 * time.Second},
+		{128, 2, 4096, []int{1, 4, 16, 64, 128}, 202 * time.Second},
+		{192, 1, 6144, []int{1, 4, 16, 64, 192}, 202 * time.Second},
+		{255, 1, 8160, []int{1, 4, 16, 64, 255}, 202 * time.Second}, // the store has two large counts
+		{256, 2, 8192, []int{1, 4, 16, 64, 256}, 202 * time.Second},
 	} {
 		t.Run(fmt.Sprintf("cpus=%d/siblings=%d", c.cpus, c.siblings), func(t *testing.T) {
 			top := machineOf(c.cpus, c.siblings)
 			f, _ := newRunFlags(io.Discard)
 			plan := planOn(t, top, f)
 			cfg, samples := *plan.workloads, plan.reserved
-			if need := plan.finalTime(28); plan.reserved < need {
-				t.Errorf("the final has %v, and needs %v for 28 rounds", plan.reserved, need)
+			rounds := cmp.Or(map[int]int{192: 20, 255: 14}[c.cpus], 21) // there, 256 workers nearly repeat each case
+			if need := plan.finalTime(rounds); plan.reserved < need {
+				t.Errorf("the final has %v, and needs %v for %d rounds of five variants", plan.reserved, need, rounds)
 			}
+			work := *plan.onStore[workStage]
+			work.Variants = work.Variants[:usualFinalists]
+			samples += max(scheduled(t, work), work.Budget)
 			for _, stage := range []harness.Config{cfg, *plan.onStore[storeStage], *plan.onStore[clientsStage]} {
 				stage.Variants = cfg.Variants
 				samples += max(scheduled(t, stage), stage.Budget)
@@ -349,10 +354,10 @@ func TestRunFactsByFlags(t *testing.T) {
 		begun result.Run
 		want  result.RunFacts
 	}{
-		{"", result.Run{}, result.RunFacts{OneRule: true, Reduces: true}},
+		{"", result.Run{}, result.RunFacts{OneRule: true, Reduces: true, WorkCurve: true}},
 		{"-workload txn", result.Run{}, result.RunFacts{Named: true, OneRule: true, Reduces: true}},
 		{trace, result.Run{}, result.RunFacts{Named: true, OneRule: true, Reduces: true}},
-		{"-threads 1", result.Run{}, result.RunFacts{OwnThreads: true, OneRule: true, Reduces: true}},
+		{"-threads 1", result.Run{}, result.RunFacts{OwnThreads: true, OneRule: true, Reduces: true, WorkCurve: true}},
 		{"-pace 1x", result.Run{}, result.RunFacts{Paced: true, OneRule: true, Reduces: true}},
 		{"-costs", result.Run{}, result.RunFacts{Costs: true, OneRule: true, Reduces: true}},
 		{"-workload txn", result.Run{Rows: rows}, result.RunFacts{}},

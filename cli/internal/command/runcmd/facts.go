@@ -22,7 +22,8 @@ func runFacts(f *runFlags, p *runPlan, begun *result.Run) result.RunFacts {
 	facts := begun.About()
 	if len(begun.Rows) == 0 {
 		facts = result.RunFacts{Paced: p.workloads.Paced, Costs: f.costs, Reduces: true, Procs: p.machine.procs}
-		facts.OwnThreads = f.threads != ""
+		facts.OwnThreads, facts.Swept = f.threads != "", sweptKeys(p.workloads.Loads)
+		facts.WorkCurve = p.onStore[workStage] != nil
 		facts.Thinned = len(p.workloads.Curve) > 0 || !facts.OwnThreads && p.machine.procs < len(p.machine.cpus)
 	}
 	if len(begun.Rows) == 0 || begun.RanksByStore { // the other runs keep the rules of their release
@@ -42,6 +43,7 @@ func designsOf(inv *base.Invocation, chosen []variants.Variant) result.Designs {
 		d.SessionsOnly = base.SessionsOnly(v)
 		family := cmp.Or(v.Family, parameter.Base(v.Name))
 		d.Facts = result.DesignFacts{Family: family, Lacks: lifecycle.Ask(v.New, missingFeatures)}
+		d.Facts.Timestamps = base.HasTimestamps(v)
 		if base.BuiltIn(v) || v.Fallback != "" {
 			d.Facts.Defaults = parameter.Defaults(parameter.OfVariant(parameter.Base(v.Name), runtime.GOMAXPROCS(0)))
 		} else {

@@ -138,6 +138,8 @@ func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 			of = s.planFinal(&cfg, p.sampling()-s.Now().Sub(began))
 		} else if !selecting {
 			continue
+		} else if stage.Name == workStage {
+			of = s.finalists(&cfg)
 		}
 		err = s.sample(ctx, stage.Title, &cfg, of)
 	}

@@ -20,7 +20,7 @@ import (
 const clients, clientRate = 64, 100_000
 
 // The names of result.StoreStages.
-const storeStage, curveStage, clientsStage, finalStage = "store", "curve", "clients", "final"
+const storeStage, curveStage, clientsStage, workStage, finalStage = "store", "curve", "clients", "work", "final"
 
 // planStore adds the stages on the store, and takes their time from the workloads.
 func (p *runPlan) planStore(f *runFlags) {
@@ -73,8 +73,13 @@ func clientsConfig(cfg harness.Config, rates []float64, budget time.Duration) *h
 // planFinal gives cfg the time that the other samples have left, but at least its reserve.
 // It returns the finalists.
 func (s *stagedRun) planFinal(cfg *harness.Config, left time.Duration) []variants.Variant {
-	finalists := scorecard.Finalists(s.rec.Run())
 	cfg.Budget = min(max(left, s.plan.reserved, 1), cfg.Budget*3/2)
+	return s.finalists(cfg)
+}
+
+// finalists also gives cfg enough rounds to rank them.
+func (s *stagedRun) finalists(cfg *harness.Config) []variants.Variant {
+	finalists := scorecard.Finalists(s.rec.Run())
 	cfg.MinRounds = stats.Need(scorecard.Confidence(len(finalists)))
 	out := func(v variants.Variant) bool { return !slices.Contains(finalists, v.Name) }
 	return slices.DeleteFunc(slices.Clone(s.plan.variants), out)

@@ -1,0 +1,77 @@
+package runcmd
+
+import (
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/harness/result"
+)
+
+func planOf(t *testing.T, args string, begun *result.Run) *runPlan {
+	t.Helper()
+	f, fs := newRunFlags(io.Discard)
+	if err := fs.Parse(strings.Fields(args)); err != nil {
+		t.Fatal(err)
+	}
+	return planAfter(t, machineOf(2, 1), f, begun)
+}
+
+func TestCurveOverWork(t *testing.T) {
+	p := planOf(t, "", new(result.Run))
+	var names []string
+	for _, l := range p.onStore[workStage].Loads {
+		names = append(names, strings.TrimPrefix(l.Name(), "ycsb-a/rows=100000/"))
+	}
+	if got := strings.Join(names, " "); got != "work=0 work=5us work=20us work=100us" || !p.facts.WorkCurve {
+		t.Errorf("the curve has %s; the fact is %v", got, p.facts.WorkCurve)
+	}
+	// Release 0.6.0 announced 3m38s on this machine. A sample cannot be split, which costs the second.
+	if d := p.expected(new(result.Run)); d > 219*time.Second {
+		t.Errorf("the default run is expected to take %v", d)
+	}
+	for args, want := range map[string]time.Duration{"-duration 8m": time.Minute, "-quick": 0, "-slices 7": 0,
+		"-duration 20s": 0, "-workload ycsb-a -store": 0, "-variant epoch": 0} {
+		p, got := planOf(t, args, new(result.Run)), time.Duration(0)
+		if cfg := p.onStore[workStage]; cfg != nil {
+			got = cfg.Budget
+		}
+		noted := slices.ContainsFunc(p.notes, func(note string) bool { return strings.Contains(note, "no curve over work") })
+		if got != want || noted != (args == "-duration 20s") || want > 0 && p.sampling() != 8*want {
+			t.Errorf("%s: the curve has %v of %v, with the notes %q", args, got, p.sampling(), p.notes)
+		}
+	}
+}
+
+func TestResumedRunKeepsItsCurve(t *testing.T) {
+	for _, planned := range []bool{false, true} {
+		begun := &result.Run{Rows: []result.Row{{Workload: "txn", Variant: "epoch", Threads: 2}}}
+		begun.Stages = result.Stages{RanksByStore: true, Facts: &result.RunFacts{Procs: 2, WorkCurve: planned}}
+		if p := planOf(t, "", begun); (p.onStore[workStage] != nil) != planned || p.facts.WorkCurve != planned {
+			t.Errorf("planned: %v; the stages are %v", planned, p.onStore)
+		}
+	}
+}
+
+func TestSweptKeys(t *testing.T) {
+	for workloads, want := range map[string]string{
+		"ycsb-a/work=0,20us": "work", "ycsb-a,ycsb-a/work=5us": "work", "ycsb-a/ops=1,4/work=0,1us": "ops,work",
+		"ycsb-a,ycsb-a/ops=4": "", "ycsb-a/ops=1,ycsb-a/reads=9": "", "ycsb-a,ycsb-b": "", "txn-snapshot": "",
+	} {
+		keys := strings.Split(planOf(t, "-workload "+workloads, new(result.Run)).facts.Swept, ",")
+		if slices.Sort(keys); strings.Join(keys, ",") != want {
+			t.Errorf("%s sweeps %q, want %q", workloads, keys, want)
+		}
+	}
+}
+
+func TestOnlyAdaptedEnginesHaveTimestamps(t *testing.T) {
+	for _, d := range designsOf(&base.Invocation{Variants: base.OwnVariants}, base.OwnVariants) {
+		if d.Facts.Timestamps != (d.Variant == "pipeline") || d.Facts.Adapted {
+			t.Errorf("%s has the facts %+v", d.Variant, d.Facts)
+		}
+	}
+}

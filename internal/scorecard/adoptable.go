@@ -1,0 +1,95 @@
+package scorecard
+
+import (
+	"fmt"
+	"slices"
+
+	"xidlab/harness/summary"
+	"xidlab/internal/format"
+)
+
+// An engine whose rows have only commit timestamps cannot adopt a design that needs xids there. If the user has brought
+// such an engine, the recommendation therefore chooses among its class. Otherwise it names the best of that class second.
+
+const ifTimestamps = " if your rows have commit timestamps and no xids"
+
+func (l *Line) hasTimestamps() bool { return l.Timestamps }
+
+func (l *Line) needsXids() bool { return !l.Timestamps }
+
+func (l *Line) isUsersEngine() bool { return l.Timestamps && l.Adapted }
+
+// adoptable returns the card with the choice that the user can adopt.
+func (c *Card) adoptable() *Card {
+	ch := c.choose(only(c.Lines, (*Line).hasTimestamps))
+	if !slices.ContainsFunc(c.Lines, (*Line).isUsersEngine) || ch.leader() == nil {
+		return c
+	}
+	if ch.outcome == allTie { // but not with the other class
+		ch.outcome = decided
+	}
+	own := *c
+	own.choice, own.condition = ch, ifTimestamps
+	return &own
+}
+
+// rivals returns the lines with which the choice competes.
+func (c *Card) rivals() []*Line {
+	return only(c.Lines, func(l *Line) bool { return c.condition == "" || l.Timestamps })
+}
+
+// otherClass compares the choice with the best design of the other class, if the run has both.
+func (c *Card) otherClass() string {
+	leader, class := c.choice.leader(), only(c.Lines, (*Line).hasTimestamps)
+	if leader == nil || len(class) == 0 || leader.Timestamps && c.condition == "" {
+		return ""
+	}
+	if c.condition == "" {
+		text, best := leader.Variant+" needs xids in the rows.", c.choose(class).leader()
+		if ratio := c.against(best, leader); ratio != "" {
+			return fmt.Sprintf("%s If yours have only commit timestamps, choose %s, which has %s.", text, best.Variant, ratio)
+		}
+		return text
+	}
+	others, features := only(c.Lines, (*Line).needsXids), ""
+	best := c.choose(only(others, (*Line).hasAllFeatures)).leader()
+	if best != nil {
+		features = " and more features"
+	} else {
+		best = c.choose(others).leader()
+	}
+	if ratio := c.against(best, leader); ratio != "" {
+		return fmt.Sprintf("%s has %s%s, but needs xids in the rows.", best.Variant, ratio, features)
+	}
+	return ""
+}
+
+// xidsNeeded stands for otherClass in a sweep, which has no single ratio.
+func (c *Card) xidsNeeded() string {
+	class := names(only(c.Lines, (*Line).hasTimestamps))
+	if len(class) == 0 || len(class) == len(c.Lines) {
+		return ""
+	}
+	return "All variants but " + format.List(class, "and") + " need xids in the rows."
+}
+
+// against words the throughput of l over that of other. It is "" if l is nil, or if they share no setting.
+func (c *Card) against(l, other *Line) string {
+	if l == nil {
+		return ""
+	}
+	_, basis := c.candidates([]*Line{l, other})
+	if len(basis) == 0 {
+		return ""
+	}
+	return summary.Factor(c.lead(l, other, basis).Median) + "× the throughput of " + other.Variant
+}
+
+// onlyOneOfItsClass is the headline if the user's class has a single candidate.
+func (c *Card) onlyOneOfItsClass() string {
+	text := "Choose " + c.choice.leader().Variant + c.condition + ": no other such design is left in this run."
+	if !slices.ContainsFunc(c.Lines, func(l *Line) bool { return l.Timestamps && !l.Adapted }) {
+		text += " To compare it with the built-in one, add pipeline to -variant."
+	}
+	return text
+}

@@ -1,0 +1,119 @@
+package scorecard
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+	"xidlab/harness/summary"
+)
+
+// withClasses adds the built-in engine with commit timestamps, and two of a user's.
+func withClasses(r *result.Run) *result.Run {
+	r.Designs = slices.Clone(designs)
+	for _, name := range []string{"pipeline", "stamps", "other"} {
+		r.Designs = append(r.Designs, result.Design{Variant: name, SessionsOnly: true, Facts: result.DesignFacts{
+			Family: name, Lacks: "core.Recoverer", Timestamps: true, Adapted: name != "pipeline"}})
+	}
+	return r
+}
+
+// storeRows is like rows, for workloads with the parameters of the store.
+func storeRows(text string) []result.Row {
+	list := rows(text)
+	for i := range list {
+		list[i].Facts.Kind = result.KindStore
+	}
+	return list
+}
+
+func ownMixRun(text, swept string) *result.Run {
+	r := withClasses(namedRun("mix 2 epoch=1"))
+	r.Rows, r.Facts.Swept = storeRows(text), swept
+	return r
+}
+
+func TestUsersClassComesFirst(t *testing.T) {
+	const opening = " if your rows have commit timestamps and no xids: "
+	for speeds, want := range map[string]string{
+		"stamps=1 pipeline=2 epoch=3 hekaton=4": "Choose pipeline" + opening + "it has 2.00× the throughput of stamps|" +
+			"epoch has 1.50× the throughput of pipeline and more features, but needs xids in the rows.|!choose epoch",
+		"stamps=3 pipeline=2 epoch=3":   "Choose stamps" + opening + "it has 1.50× the throughput of pipeline|!add pipeline",
+		"stamps=2 pipeline=2 epoch=9":   "Choose stamps or pipeline" + opening + "they tie|!No winner",
+		"stamps=1 pipeline=2":           "Choose pipeline" + opening + "|!needs xids",
+		"stamps=1 pipeline=2 hekaton=3": "hekaton has 1.50× the throughput of pipeline, but needs xids",
+		"stamps=1 epoch=3":              "Choose stamps" + opening + "no other such design|add pipeline|epoch has 3.00×",
+		"rwmutex=1 pipeline=2 epoch=4": "Choose epoch: |epoch needs xids in the rows. If yours have only commit " +
+			"timestamps, choose pipeline, which has 0.50× the throughput of epoch.",
+		"rwmutex=1 pipeline=4 epoch=2": "Choose pipeline: it is the fastest|!needs xids",
+		"rwmutex=1 epoch=2":            "Choose epoch: |!xids",
+	} {
+		text := answer(ownMixRun("ycsb-a 2 "+speeds, ""))
+		if says(t, text, want); !strings.HasPrefix(text, "Choose ") {
+			t.Errorf("%s: %s", speeds, text)
+		}
+	}
+	r := ownMixRun("ycsb-a 2 stamps=9 pipeline=2 epoch=3; ycsb-b 2 stamps=9 pipeline=1 epoch=3", "")
+	says(t, answer(r), "the worst case of stamps is ycsb-a on 2 workers, with 4.50× the throughput of pipeline")
+	failed := func(variants ...string) string { return strings.Join(Ranking(r, variants).Recommendation(), " ") }
+	r.Checks = []result.Check{{Variant: "stamps"}, {Variant: "pipeline"}}
+	says(t, failed("stamps"), "Choose pipeline"+opening+"no other|!add pipeline|stamps violates the contract")
+	says(t, failed("stamps", "pipeline"), "Only epoch is left|epoch needs xids in the rows.|!choose pipeline")
+}
+
+// Both sides of the recommended gain get the final's samples, however slow they are.
+func TestUsersClassEntersTheFinal(t *testing.T) {
+	r := withClasses(namedRun("txn 2 rwmutex=1"))
+	r.Scorecard, r.Facts.Named = true, false
+	r.Store = storeRows("ycsb-a 2 rwmutex=1 sharded=1 epoch=9 hekaton=9 pipeline=4 stamps=2 other=1")
+	if got := fmt.Sprint(Finalists(r)); got != "[rwmutex epoch hekaton pipeline stamps]" {
+		t.Error(got)
+	}
+}
+
+func TestEachValueHasAVerdict(t *testing.T) {
+	const sweep = "ycsb-a 2 rwmutex=1 sharded=1 epoch=4; ycsb-a/work=5us 2 rwmutex=1 sharded=2 epoch=2; " +
+		"ycsb-a/work=20us 2 rwmutex=1 sharded=1 epoch=1.04; ycsb-a/work=1ms 2 rwmutex=2 sharded=1 epoch=1"
+	r := ownMixRun(sweep, "work")
+	says(t, answer(r), "Choose by the value of work. At work=0, choose epoch, with 4.00× the throughput of rwmutex "+
+		"(4.00 to 4.00). At work=5us, choose sharded or epoch; the first has 2.00× (2.00 to 2.00). At work=20us, epoch "+
+		"has no clear lead, with 1.04× (1.04 to 1.04). At work=1ms, choose rwmutex, with 2.00× the throughput of sharded|"+
+		"This curve holds for |!mean|!worst case|!xids")
+	says(t, summary.New(r).Text(nil), "!mean")
+
+	stored := ownMixRun(sweep, "")
+	says(t, answer(stored), "Choose epoch: it is the fastest in the mean of 4 workloads")
+	says(t, summary.New(stored).Text(nil), "geometric mean")
+
+	r = ownMixRun("ycsb-a/ops=1 2 rwmutex=2 stamps=1 pipeline=3 epoch=9; "+
+		"ycsb-a/ops=2 2 rwmutex=2 stamps=2 pipeline=3 epoch=9", "ops")
+	says(t, answer(r), "Choose by the value of ops if your rows have commit timestamps and no xids. At ops=1, choose "+
+		"pipeline, with 3.00× the throughput of stamps|At ops=2, choose pipeline, with 1.50× (|"+
+		"All variants but stamps and pipeline need xids in the rows.|!curve")
+	r.Checks = []result.Check{{Variant: "pipeline", Violation: "wrong"}}
+	says(t, answer(r), "!choose pipeline")
+	r.Partial, r.Concluded = true, false
+	says(t, answer(r), "the run is incomplete|!At ops")
+}
+
+func TestCurveOverWork(t *testing.T) {
+	r := withClasses(namedRun("txn 2 rwmutex=1 epoch=1"))
+	r.Scorecard, r.Facts.Named, r.Facts.Procs = true, false, 6
+	r.Store = storeRows("ycsb-a 2 rwmutex=1 epoch=3")
+	r.Caveats = slices.Repeat([]string{strings.Repeat("A caveat. ", 10)}, 30)
+	caveats := func() int { return strings.Count(New(r, nil).Text(false), "caveat.") }
+	without := caveats()
+	r.Work = storeRows("ycsb-a/work=0 2 rwmutex=1 epoch=2; ycsb-a/work=0 256 rwmutex=1 epoch=8; " +
+		"ycsb-a/work=20us 2 rwmutex=1 epoch=1,1.2; ycsb-a/work=20us 256 rwmutex=1 epoch=1,1.2")
+	says(t, answer(r), "Choose epoch: it is the fastest in the store, with 3.00×|added to ycsb-a on 2 and 256 workers. "+
+		"At work=0, choose epoch, with 4.00× the throughput of rwmutex|At work=20us, epoch has no clear lead|"+
+		"This curve holds for 6 CPUs.")
+	if with := caveats(); with != without {
+		t.Errorf("the curve leaves %d of %d caveats", with, without)
+	}
+	if got := outline(Sweeps(r), "epoch"); !strings.Contains(got, "ycsb-a/256@0 8.00") {
+		t.Errorf("the plot has %s", got)
+	}
+}
