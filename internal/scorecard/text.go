@@ -23,8 +23,8 @@ const (
 const (
 	textWidth = 100
 	nameWidth = 17
-	// otherLines is the most lines that the text has beside one for each variant. With eleven variants and the
-	// paths of the files, a run then prints 34 lines.
+	// otherLines is the most lines that the text has beside one for each variant. The sentences on
+	// work and xids come on top.
 	otherLines = 18
 	// keptCaveats are shown even if they do not fit. They are usually those about the check and the models.
 	keptCaveats = 2

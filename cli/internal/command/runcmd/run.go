@@ -28,9 +28,10 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	f, fs := newRunFlags(&inv.Help)
 	return &ffcli.Command{
 		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, print a scorecard and write a report.",
-		LongHelp: `Has six stages: a short correctness check, an endurance run of many goroutines on one
+		LongHelp: `Has seven stages: a short correctness check, an endurance run of many goroutines on one
 manager, interleaved samples of every workload, YCSB and TPC-B on an MVCC store,
-response times, and a final of the store's fastest variants. The store decides the ranking.
+response times, the store with longer transactions, and a final of the store's
+fastest variants. The store decides the ranking.
 A variant that violates the contract, grows or stalls its horizon is not recommended.
 With -workload, -trace, -pace or -costs, only the check and those workloads run.
 ^C keeps what was measured; -resume continues.
@@ -44,6 +45,7 @@ EXAMPLES
   xbench run -variant rwmutex,epoch -workload txn  two variants, one workload
   xbench run -workload txn-snapshot/active=1000    1000 idle open transactions
   xbench run -workload ycsb-a/ops=10/reads=80      your mix in the store (see xbench list)
+  xbench run -workload ycsb-a/work=5us,20us        with your engine's CPU time per transaction
   xbench run -workload ycsb-a,ycsb-a/hold=1s       beside a reader that stays open
   xbench run -variant epoch,epoch/block=512        a variant with a parameter
   xbench run -trace shop.trace -pace 1x            a trace at its recorded pace
