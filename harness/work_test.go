@@ -13,9 +13,11 @@ func (laborious) Work() time.Duration { return time.Millisecond }
 
 func TestSamplesOutlastTheWorkOfAllWorkers(t *testing.T) {
 	cfg := small(t, []Variant{good()}, "txn")
-	cfg.Loads, cfg.Threads, cfg.CPUs, cfg.Store = []workload.Load{laborious{cfg.Loads[0]}}, []int{2, 1000}, []int{0, 1}, true
+	cfg.Loads, cfg.Store = []workload.Load{laborious{cfg.Loads[0]}}, true
+	cfg.Threads, cfg.CPUs = []int{2, 1000}, []int{0, 1}
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
-	if few, many := s.window(s.tasks[0], kind{}), s.window(s.tasks[1], kind{}); few > maxWindow || many != 2*time.Second {
+	few, many := s.window(s.tasks[0], kind{}), s.window(s.tasks[1], kind{})
+	if few > maxWindow || many != 2*time.Second {
 		t.Errorf("the windows are %v for 2 workers and %v for 1000", few, many)
 	}
 }

@@ -126,7 +126,8 @@ func lab(b *testing.B, workload string) (gain stats.Summary, rate float64) {
 		b.Fatalf("%v: %v\n%s", cmd, err, &log)
 	}
 	rates := func(variant string) (rates []float64) {
-		for _, s := range r.Rows[slices.IndexFunc(r.Rows, func(row result.Row) bool { return row.Variant == variant })].Slices {
+		i := slices.IndexFunc(r.Rows, func(row result.Row) bool { return row.Variant == variant })
+		for _, s := range r.Rows[i].Slices {
 			rates = append(rates, s.Rate())
 		}
 		return rates

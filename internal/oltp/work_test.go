@@ -32,9 +32,9 @@ func TestWorkIsSpread(t *testing.T) {
 
 func TestCalibration(t *testing.T) {
 	for about, clock := range map[string]func(exact time.Duration, trial int) time.Duration{
-		"exact":                     func(d time.Duration, _ int) time.Duration { return d },
-		"a third of them preempted": func(d time.Duration, n int) time.Duration { return d + time.Duration(n%3/2)*time.Second },
-		"a clock with ticks of 1ms": func(d time.Duration, _ int) time.Duration { return d.Truncate(time.Millisecond) },
+		"exact":     func(d time.Duration, _ int) time.Duration { return d },
+		"preempted": func(d time.Duration, n int) time.Duration { return d + time.Duration(n%3/2)*time.Second },
+		"coarse":    func(d time.Duration, _ int) time.Duration { return d.Truncate(time.Millisecond) },
 	} {
 		trial := 0
 		got := calibrate(func(rounds int) time.Duration { trial++; return clock(time.Duration(2*rounds), trial) })

@@ -9,7 +9,7 @@ import (
 )
 
 // An engine whose rows have only commit timestamps cannot adopt a design that needs xids there. If the user has brought
-// such an engine, the recommendation therefore chooses among its class. Otherwise it names the best of that class second.
+// such an engine, the recommendation therefore chooses within its class. Otherwise that class comes second.
 
 const ifTimestamps = " if your rows have commit timestamps and no xids"
 
@@ -47,7 +47,8 @@ func (c *Card) otherClass() string {
 	if c.condition == "" {
 		text, best := leader.Variant+" needs xids in the rows.", c.choose(class).leader()
 		if ratio := c.against(best, leader); ratio != "" {
-			return fmt.Sprintf("%s If yours have only commit timestamps, choose %s, which has %s.", text, best.Variant, ratio)
+			return fmt.Sprintf("%s If yours have only commit timestamps, choose %s, which has %s.",
+				text, best.Variant, ratio)
 		}
 		return text
 	}

@@ -28,7 +28,8 @@ func (c *Card) inStore(l *Line) bool { return l.Objection() == "" && l.rates[Sto
 // sweepVerdicts replaces the headline of a run that sweeps some parameters.
 func (c *Card) sweepVerdicts(keys []string) string {
 	named := func(part *result.Run, rows []result.Row) { part.Rows = rows }
-	text := "Choose by the value of " + format.List(keys, "and") + c.condition + ". " + c.verdicts(c.run.Rows, keys, named)
+	text := "Choose by the value of " + format.List(keys, "and") + c.condition + ". " +
+		c.verdicts(c.run.Rows, keys, named)
 	if slices.Contains(keys, oltp.WorkKey) {
 		text += " " + CPULimit(c.run)
 	}

@@ -25,9 +25,9 @@ import (
 // a store that restarts adds its last stored timestamp to all of them. A reader must end within 2^47 commits.
 //
 // Suppose that visible is 6, and that the commits 7 and 8 are running. If 8 finishes its apply first, it cannot
-// publish, because a reader at 8 would miss the rows of 7 (I1). It spins briefly, and then sleeps. Commit 7 sets visible
-// to 7, finds the sleeper, and publishes 8 for it (I2). So a sleeper delays no later commit. A slow apply delays all
-// later commits, but no reader.
+// publish, because a reader at 8 would miss the rows of 7 (I1). It spins briefly, and then sleeps. Commit 7 sets
+// visible to 7, finds the sleeper, and publishes 8 for it (I2). So a sleeper delays no later commit. A slow apply
+// delays all later commits, but no reader.
 //
 // A reader takes visible as its timestamp, and registers in a word that counts the readers of that timestamp. A scan
 // for the vacuum reads visible too, say 8, raises the floor to 8, and reads all words. It must find every reader below

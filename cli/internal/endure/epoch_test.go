@@ -108,7 +108,8 @@ func TestPipelineIsSteady(t *testing.T) {
 	for _, goroutines := range []int{64, 1000} {
 		e := mustRun(t, Config{
 			New: v.New, Length: *length, Goroutines: goroutines, Cap: 16 << 20, StallLimit: StallLimit(64, cpus),
-			Patience: time.Minute, Clock: pin.NewClock(), Heap: LiveHeap, Progress: func(float64) {}, CPUTime: ReadCPUTime,
+			Patience: time.Minute, Clock: pin.NewClock(), Heap: LiveHeap, Progress: func(float64) {},
+			CPUTime: ReadCPUTime,
 		})
 		t.Logf("%d goroutines: peak heap %d KiB, longest stall %.1f s", goroutines, e.PeakHeap>>10, e.LongestStall)
 		if e.Grows || e.Stalls || e.Short || e.Violation != "" {

@@ -39,7 +39,7 @@ func TestCurveOverWork(t *testing.T) {
 		if cfg := p.onStore[workStage]; cfg != nil {
 			got = cfg.Budget
 		}
-		noted := slices.ContainsFunc(p.notes, func(note string) bool { return strings.Contains(note, "no curve over work") })
+		noted := strings.Contains(strings.Join(p.notes, "\n"), "no curve over work")
 		if got != want || noted != (args == "-duration 20s") || want > 0 && p.sampling() != 8*want {
 			t.Errorf("%s: the curve has %v of %v, with the notes %q", args, got, p.sampling(), p.notes)
 		}
