@@ -61,6 +61,10 @@ func (s *Simulator) build(ctx context.Context, inv *Invocation, f *SimulatorFlag
 	// The simulator is a program of its own, which has only the variants of xidlab and of -with.
 	compiledIn := slices.DeleteFunc(slices.Clone(inv.Variants), BuiltIn)
 	inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool { return !BuiltIn(v) || SessionsOnly(v) && !m.HasSessionsOnly() })
+	// The waits of pipeline are slow to simulate, so it must be named. The module may require a release without it.
+	if f.Variant == "" || m.Provides(ctx, "xidlab/variants/pipeline") != nil {
+		inv.Variants = slices.DeleteFunc(inv.Variants, HasTimestamps)
+	}
 	s.Sessions = m.HasSessionsOnly()
 	designs, err := inv.AddDesigns(ctx, m, requests, true)
 	if err != nil {
