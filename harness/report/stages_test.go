@@ -54,3 +54,20 @@ func TestFindingsOfOlderRuns(t *testing.T) {
 		t.Errorf("the stall of the longer run is missing: %q", r.Caveats)
 	}
 }
+
+func TestCurveDisplacesNoParagraph(t *testing.T) {
+	run := scorecardtest.Run(scorecardtest.Three()...)
+	run.Designs = result.Designs{{Variant: "sharded", SessionsOnly: true}}
+	run.RanksByStore = true
+	without := of(t, run).Answer
+	for _, work := range []string{"0", "20us"} {
+		for _, row := range run.Store {
+			row.Params = append(slices.Clone(row.Params), result.Param{Key: "work", Value: work})
+			run.Work = append(run.Work, row)
+		}
+	}
+	with := of(t, run).Answer
+	if len(with) != 4 || !strings.Contains(with[1].Plain(), "At work=20us") || with[3] != without[2] {
+		t.Errorf("the answer is %q, and was %q", with, without)
+	}
+}

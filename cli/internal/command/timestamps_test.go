@@ -71,3 +71,13 @@ func TestPanicInNewHasAVerdict(t *testing.T) {
 		expect(line+" -variant unborn", exit.Usage, "no folder", "NO VERDICT: the New of unborn")
 	}
 }
+
+func TestUsersEngineComesFirst(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const run = oneSample + "-plots=false -workload ycsb-a/rows=1000/work=1us -variant epoch,pipeline"
+	withRivals(t, variants.Variant{Name: "mine", New: enginetest.Options{}.New})(run+",mine", exit.OK,
+		"if your rows have commit timestamps and no xids", "but needs xids in the rows")
+	// A program may have used the name before xidlab did.
+	withRivals(t, variants.Variant{Name: "pipeline", New: func() core.Manager { return rwmutex.New() }})(
+		oneSample+"-plots=false -workload txn -variant pipeline", exit.OK, "only pipeline was measured")
+}

@@ -1,6 +1,8 @@
 package runcmd
 
 import (
+	"context"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -8,7 +10,10 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/harness"
 	"xidlab/harness/result"
+	"xidlab/internal/test/scorecardtest"
 )
 
 func planOf(t *testing.T, args string, begun *result.Run) *runPlan {
@@ -73,5 +78,32 @@ func TestOnlyAdaptedEnginesHaveTimestamps(t *testing.T) {
 		if d.Facts.Timestamps != (d.Variant == "pipeline") || d.Facts.Adapted {
 			t.Errorf("%s has the facts %+v", d.Variant, d.Facts)
 		}
+	}
+}
+
+// The curve measures the finalists into its own list, and before the final, which ends all other sampling.
+func TestCurveHasTheFinalists(t *testing.T) {
+	var speeds []scorecardtest.Design
+	for i, v := range base.OwnVariants[:7] {
+		speeds = append(speeds, scorecardtest.Design{Name: v.Name, Alone: 1, Trace: 1, Store: float64(1 + i/5)})
+	}
+	begun := scorecardtest.Run(speeds...)
+	begun.RanksByStore = true
+	rec, err := result.Create(t.TempDir(), *begun)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &stagedRun{Invocation: commandtest.Invocation(io.Discard, io.Discard), rec: rec}
+	s.plan = planOf(t, "", new(result.Run))
+	var stages []string
+	s.Measure = func(_ context.Context, cfg harness.Config, _ *result.Recorder) ([]string, error) {
+		var st result.Stages
+		if cfg.Into != nil && (cfg.Into(&st) == &st.Work || cfg.Into(&st) == &st.Final) {
+			stages = append(stages, fmt.Sprint(cfg.Into(&st) == &st.Work, len(cfg.Variants), cfg.Threads, cfg.MinRounds))
+		}
+		return nil, nil
+	}
+	if err := s.sampleAll(t.Context()); err != nil || fmt.Sprint(stages) != "[true 3 [2 256] 6 false 3 [2 256] 6]" {
+		t.Errorf("%q, %v", stages, err)
 	}
 }
