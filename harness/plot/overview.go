@@ -107,7 +107,7 @@ func (d *drawing) speedupsOf(s *summary.Summary, subtitle, note string) []*Chart
 	}
 	omitted := ""
 	for _, p := range s.Panels {
-		if p.Common < 2 || s.Run == d.run && s.Run.About().Swept != "" { // a sweep has no mean
+		if p.Common < 2 || s.Run.About().Swept != "" { // a sweep has no mean
 			continue
 		}
 		add(p, p.Overall)

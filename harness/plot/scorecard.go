@@ -37,7 +37,7 @@ func (d *drawing) scorecard() []*Chart {
 	for s := range scorecard.Settings {
 		for _, l := range card.Lines {
 			other := rival(l, s)
-			if other == nil {
+			if other == nil || s == scorecard.Store && card.Swept() {
 				continue
 			}
 			x := l.Over(other, s)

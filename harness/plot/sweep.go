@@ -24,11 +24,6 @@ func (d *drawing) sweep() (charts []*Chart) {
 		}
 		drawn = append(drawn, w.Key)
 		name := "sweep-" + fileName(w.Key)
-		if w.Key == oltp.WorkKey && len(d.run.Work) > 0 { // the user did not ask for it, so one plot is enough
-			all := d.sweepSpeedups(w.Key, name, w.Key, "throughput ratio")
-			charts = append(charts, all[max(len(all)-1, 0):]...)
-			continue
-		}
 		charts = append(charts, d.sweepRates(w.Key, name)...)
 		if w.Key != "ops" || w.OfVariant {
 			charts = append(charts, d.sweepSpeedups(w.Key, name, w.Key, "throughput ratio")...)
@@ -145,7 +140,7 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string,
 	c.ticksAtPoints(func(place float64) string { return x.values[slices.Index(x.places, place)] })
 	d.caption(c, medianOf(slices.Min(counts), slices.Max(counts), samples)+conflicts(sweeps)+level+x.note)
 	if sweeps[0].Key == oltp.WorkKey && !sweeps[0].OfVariant {
-		c.caveat(scorecard.CPULimit(d.run))
+		c.caveat(scorecard.CPULimit(d.run, threads))
 	}
 	return []*Chart{c}
 }

@@ -127,14 +127,15 @@ func TestCurveOverWork(t *testing.T) {
 	sweep.Facts = &result.RunFacts{Swept: "work", Procs: 3}
 	staged := runOf(t, "rwmutex txn 2 1, a txn 2 1")
 	staged.Work, staged.Facts = sweep.Rows, &result.RunFacts{Procs: 3}
-	for r, plots := range map[*result.Run]int{sweep: 3, staged: 1} {
+	const plots = 3
+	for _, r := range []*result.Run{sweep, staged} {
 		charts, err := Select(Charts(r), "sweep")
 		if err != nil || len(charts) != plots {
 			t.Fatalf("%d plots, want %d: %v", len(charts), plots, err)
 		}
 		c := charts[plots-1]
 		if _, rows := c.Table(); c.Name != "sweep-work-baseline" || fmt.Sprint(rows) != "[[0 4×] [9us 2×]]" ||
-			!strings.Contains(strings.Join(c.caption, " "), "holds for 3 CPUs") {
+			!strings.Contains(strings.Join(c.caption, " "), "holds for 2 CPUs") {
 			t.Errorf("%s has %v and the caption %q", c.Name, rows, c.caption)
 		}
 	}

@@ -135,6 +135,10 @@ type Interval struct {
 func (r *Run) StoreRun() *Run {
 	store := *r
 	store.Rows, store.Stages, store.Skipped = r.Store, Stages{Busy: r.Busy, Facts: r.Facts}, nil
+	if r.Facts != nil && r.Facts.Swept != "" { // that fact is about Rows
+		store.Facts = new(*r.Facts)
+		store.Facts.Swept = ""
+	}
 	return &store
 }
 

@@ -206,11 +206,11 @@ func (s *Summary) Caveats() (caveats []string) {
 	}
 	if short > 0 {
 		caveats = append(caveats, fmt.Sprintf("%d of %d speed-ups have no interval, which needs %d samples.", short, len(cells), stats.Need(stats.DefaultConfidence)))
-	} else if unranked > 0 {
+	} else if unranked > 0 && !s.swept() {
 		caveats = append(caveats, fmt.Sprintf("Single workloads are not ranked, so exceptions are unknown: ranking them needs %d samples.", stats.Need(confidence)))
 	}
 	most := s.Panels[len(s.Panels)-1]
-	if missing := len(most.Cases) - most.fullTraces - most.Common; missing > 0 {
+	if missing := len(most.Cases) - most.fullTraces - most.Common; missing > 0 && !s.swept() {
 		var lacking []string
 		for v, name := range s.Variants {
 			if !slices.Contains(most.meanless, name) && slices.ContainsFunc(most.Cases, func(c Case) bool { return c.Cells[v].Row == nil }) {
@@ -219,10 +219,10 @@ func (s *Summary) Caveats() (caveats []string) {
 		}
 		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that %s did not run in full.", format.Plural(missing, "workload"), format.First(lacking, 3)))
 	}
-	if most.fullTraces > 0 {
+	if most.fullTraces > 0 && !s.swept() {
 		caveats = append(caveats, "The mean counts a trace only in its reduced form.")
 	}
-	if len(most.meanless) > 0 {
+	if len(most.meanless) > 0 && !s.swept() {
 		caveats = append(caveats, "The mean leaves out "+format.List(most.meanless, "and")+".")
 	}
 	if s.showsMean(most) {

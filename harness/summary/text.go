@@ -82,10 +82,10 @@ func (s *Summary) table(shown int, compact bool) string {
 	return t.String()
 }
 
-// showsMean is false for a sweep, because a mean over the values of a parameter describes no engine.
-func (s *Summary) showsMean(p Panel) bool {
-	return p.Common > 1 && len(s.Variants) > 1 && s.Run.About().Swept == ""
-}
+func (s *Summary) showsMean(p Panel) bool { return p.Common > 1 && len(s.Variants) > 1 && !s.swept() }
+
+// swept reports whether the run is a sweep. A mean over the values of a parameter describes no engine.
+func (s *Summary) swept() bool { return s.Run.About().Swept != "" }
 
 // row shows the baseline's own throughput, and the speed-up of the other variants.
 func (s *Summary) row(c Case, compact bool) []string {

@@ -1,6 +1,7 @@
 package scorecard
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -14,8 +15,6 @@ import (
 const ifTimestamps = " if your rows have commit timestamps and no xids"
 
 func (l *Line) hasTimestamps() bool { return l.Timestamps }
-
-func (l *Line) needsXids() bool { return !l.Timestamps }
 
 func (l *Line) isUsersEngine() bool { return l.Timestamps && l.Adapted }
 
@@ -52,17 +51,20 @@ func (c *Card) otherClass() string {
 		}
 		return text
 	}
-	others, features := only(c.Lines, (*Line).needsXids), ""
-	best := c.choose(only(others, (*Line).hasAllFeatures)).leader()
-	if best != nil {
+	best, features := c.bestWithXids(), ""
+	if best != nil && best.hasAllFeatures() {
 		features = " and more features"
-	} else {
-		best = c.choose(others).leader()
 	}
 	if ratio := c.against(best, leader); ratio != "" {
 		return fmt.Sprintf("%s has %s%s, but needs xids in the rows.", best.Variant, ratio, features)
 	}
 	return ""
+}
+
+// bestWithXids prefers the designs with all features. It returns nil if none with xids is left.
+func (c *Card) bestWithXids() *Line {
+	others := only(c.Lines, func(l *Line) bool { return !l.Timestamps && l.hasFigure() })
+	return cmp.Or(c.choose(only(others, (*Line).hasAllFeatures)).leader(), c.choose(others).leader())
 }
 
 // xidsNeeded stands for otherClass in a sweep, which has no single ratio.
@@ -86,11 +88,14 @@ func (c *Card) against(l, other *Line) string {
 	return summary.Factor(c.lead(l, other, basis).Median) + "× the throughput of " + other.Variant
 }
 
-// onlyOneOfItsClass is the headline if the user's class has a single candidate.
-func (c *Card) onlyOneOfItsClass() string {
-	text := "Choose " + c.choice.leader().Variant + c.condition + ": no other such design is left in this run."
-	if !slices.ContainsFunc(c.Lines, func(l *Line) bool { return l.Timestamps && !l.Adapted }) {
-		text += " To compare it with the built-in one, add pipeline to -variant."
+// addPipeline says how to get the built-in design of the user's class into a run that lacks it.
+func (c *Card) addPipeline() string {
+	const builtIn = "pipeline"
+	switch l := c.Line(builtIn); {
+	case c.condition == "", l != nil && !l.Adapted:
+		return ""
+	case l != nil:
+		return "Your engine replaces the built-in " + builtIn + "; to compare them, rename it with -with NAME=PACKAGE."
 	}
-	return text
+	return "To compare your engine with the built-in one of its class, add " + builtIn + " to -variant."
 }

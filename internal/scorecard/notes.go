@@ -34,6 +34,9 @@ func (c *Card) Method() string {
 				conditions = "" // those of Alone
 			}
 		case Store:
+			if c.Swept() {
+				what = "a sweep has no mean"
+			}
 			if conditions = threadsOf(cases, "worker"); c.ownMix {
 				conditions += ", " + row.Mode()
 			} else if sized {

@@ -17,9 +17,9 @@ import (
 // else the choice's worst case.
 func (c *Card) Recommendation() []string {
 	c = c.adoptable()
-	first := []string{c.headline(), c.precision(), c.otherClass()}
-	if keys := c.sweptKeys(); len(keys) > 0 {
-		first = []string{c.sweepVerdicts(keys), c.xidsNeeded()}
+	first := []string{c.headline(), c.precision(), c.otherClass(), c.addPipeline()}
+	if c.Swept() {
+		first = []string{c.sweepVerdicts(), c.xidsNeeded(), c.addPipeline()}
 	}
 	opening := strings.Join(present(append(first, c.leftOut(), c.reliability())...), " ")
 	return present(opening, c.curve(), c.features(), cmp.Or(c.objections(), c.worstCase()))
@@ -40,7 +40,7 @@ func (c *Card) headline() string {
 		return "No comparison: only " + c.Lines[0].Variant + " was measured."
 	case oneLeft:
 		if c.condition != "" {
-			return c.onlyOneOfItsClass()
+			return "Choose " + ch.leader().Variant + c.condition + ": no other such design is left in this run."
 		}
 		return "Only " + ch.leader().Variant + " is left to choose."
 	case nothingShared:
@@ -167,7 +167,7 @@ func (c *Card) features() string {
 	text := rank.MissingFeatures(c.run, names(c.Lines))
 	ch, leader := c.choose(only(c.Lines, (*Line).hasAllFeatures)), c.choice.leader()
 	switch {
-	case c.condition != "", len(c.sweptKeys()) > 0:
+	case c.condition != "", c.Swept():
 		return text
 	case text == "", ch.leader() == nil, leader != nil && leader.Adapted, slices.Equal(ch.chosen, c.choice.chosen),
 		ch.outcome == allTie && c.choice.outcome == allTie:
@@ -200,7 +200,7 @@ func (c *Card) objections() string {
 func (c *Card) worstCase() (sentence string) {
 	leader, cases := c.choice.leader(), slices.Concat(c.cases[:]...)
 	switch {
-	case leader == nil, len(c.named) == 1 && len(cases) == 1, len(c.sweptKeys()) > 0:
+	case leader == nil, len(c.named) == 1 && len(cases) == 1, c.Swept():
 		return ""
 	case leader.final != nil:
 		cases = c.final

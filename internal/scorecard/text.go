@@ -66,7 +66,7 @@ func (c *Card) Cells(l *Line) []string {
 		if s.Unreliable {
 			text = "?" + text
 		}
-		if s.N == 0 {
+		if s.N == 0 || setting == Store && c.Swept() {
 			text = Missing
 		} else if !s.Short() && l.Variant != c.Baseline {
 			text += format.PlusMinus(s.Spread())
@@ -188,7 +188,7 @@ func (c *Card) Legend() string {
 // that do not fit; see otherLines.
 func (c *Card) Text(whole bool) (text string) {
 	own := c.adoptable() // the sentences on work and xids displace no caveat
-	most := otherLines + max(len(c.Lines), 11) + lines(own.curve()) + lines(own.otherClass())
+	most := otherLines + max(len(c.Lines), 11) + lines(own.curve()) + lines(own.otherClass()+own.addPipeline())
 	for _, paragraph := range c.Recommendation() {
 		text += format.Paragraph("", 2, format.Line(paragraph))
 	}

@@ -1,7 +1,9 @@
 package scorecard
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,25 +17,25 @@ import (
 
 // A mean over the values of a parameter describes no engine. So each value gets a ranking of its own.
 
-// sweptKeys returns the parameters of which the user's workloads of the store have several values.
-func (c *Card) sweptKeys() []string {
-	if !c.ownMix || c.choice.leader() == nil || len(only(c.Lines, c.inStore)) < 2 {
-		return nil
-	}
-	return strings.FieldsFunc(c.facts.Swept, func(r rune) bool { return r == ',' })
+// Swept reports whether the user's workloads of the store have several values of a parameter. The card then shows no
+// figure for [Store].
+func (c *Card) Swept() bool {
+	inStore := func(l *Line) bool { return l.Objection() == "" && l.rates[Store] != nil }
+	return c.facts.Swept != "" && c.ownMix && c.choice.leader() != nil && len(only(c.Lines, inStore)) > 1
 }
 
-func (c *Card) inStore(l *Line) bool { return l.Objection() == "" && l.rates[Store] != nil }
-
-// sweepVerdicts replaces the headline of a run that sweeps some parameters.
-func (c *Card) sweepVerdicts(keys []string) string {
-	named := func(part *result.Run, rows []result.Row) { part.Rows = rows }
-	text := "Choose by the value of " + format.List(keys, "and") + c.condition + ". " +
-		c.verdicts(c.run.Rows, keys, named)
-	if slices.Contains(keys, oltp.WorkKey) {
-		text += " " + CPULimit(c.run)
+// sweepVerdicts replaces the headline of such a run.
+func (c *Card) sweepVerdicts() string {
+	keys, among, limit := strings.Split(c.facts.Swept, ","), "", ""
+	if c.condition != "" {
+		among = ", among the designs for rows with commit timestamps and no xids"
 	}
-	return text
+	if slices.Contains(keys, oltp.WorkKey) {
+		limit = CPULimit(c.run, mostThreads(c.cases[Store]))
+	}
+	named := func(part *result.Run, rows []result.Row) { part.Rows = rows }
+	opening := "Choose by the value of " + format.List(keys, "and") + among + "."
+	return strings.Join(present(opening, c.verdicts(c.run.Rows, keys, named), limit), " ")
 }
 
 // curve says how the gain depends on the CPU time of a transaction, if the run has measured that.
@@ -46,86 +48,108 @@ func (c *Card) curve() string {
 	cases := m.Cases(m.Ends()...)
 	return fmt.Sprintf("The gain depends on work, the CPU time of your transactions, here added to %s on %s. %s %s",
 		cases[0].Row.Workload, threadsOf(cases, "worker"), c.verdicts(c.run.Work, []string{oltp.WorkKey}, staged),
-		CPULimit(c.run))
+		CPULimit(c.run, mostThreads(cases)))
 }
 
-// CPULimit qualifies a curve over the parameter work. With more CPUs, a lock can limit longer transactions too.
-func CPULimit(r *result.Run) string {
-	return "This curve holds for " + format.Plural(rank.CPUs(r), "CPU") + "."
+func mostThreads(cases []rank.Case) (most int) {
+	for _, b := range cases {
+		most = max(most, b.Row.Threads)
+	}
+	return most
+}
+
+// CPULimit qualifies a curve over work on at most so many threads. With more CPUs, a lock can limit longer
+// transactions too.
+func CPULimit(r *result.Run, threads int) string {
+	return "This curve holds for " + format.Plural(min(threads, cmp.Or(rank.CPUs(r), threads)), "CPU") + "."
 }
 
 // verdicts ranks the rows of each value of the keys. put gives a run these rows.
 func (c *Card) verdicts(all []result.Row, keys []string, put func(*result.Run, []result.Row)) string {
-	var labels, sentences []string
-	rows := map[string][]result.Row{}
-	for _, row := range all {
-		if label := labelOf(&row, keys); label != "" {
-			labels, rows[label] = addOnce(labels, label), append(rows[label], row)
-		}
-	}
-	var previous *Line
-	for _, label := range labels {
+	var sentences []string
+	facts, base := c.facts, c.reference()
+	facts.Swept = ""
+	labels, rows := byValue(all, keys)
+	for i, label := range labels {
 		part := *c.run
-		part.Stages = result.Stages{
-			Checks: part.Checks, Endurance: part.Endurance, RanksByStore: true, Facts: part.Facts,
-		}
+		part.Stages = result.Stages{Checks: part.Checks, Endurance: part.Endurance, RanksByStore: true, Facts: &facts}
 		put(&part, rows[label])
 		at := Ranking(&part, names(only(c.Lines, func(l *Line) bool { return l.Failed }))).adoptable()
-		var verdict string
-		verdict, previous = at.verdictOver(previous)
-		sentences = append(sentences, "At "+label+", "+verdict+".")
+		sentences = append(sentences, "At "+label+", "+at.verdictOver(at.Line(base), i == 0)+".")
 	}
 	return strings.Join(sentences, " ")
 }
 
-// labelOf returns the values of the keys in a row of the store, as in "work=20us". For other rows it returns "".
-func labelOf(row *result.Row, keys []string) string {
-	name, specs := completeCase(row)
-	if specs == nil {
-		return ""
+// reference returns the variant over which all values give their gain. It is the first engine of the user's, if
+// another design of that class could replace it, and otherwise the baseline.
+func (c *Card) reference() string {
+	measured := only(c.rivals(), func(l *Line) bool { return l.rates[Store] != nil })
+	if i := slices.IndexFunc(measured, (*Line).isUsersEngine); i >= 0 && len(measured) > 1 {
+		return measured[i].Variant
 	}
-	var parts []string
-	for _, key := range keys {
-		_, value := parameter.Cut(name, key)
-		parts = append(parts, key+"="+value)
-	}
-	return strings.Join(parts, "/")
+	return c.Baseline
 }
 
-// verdictOver returns the choice in one clause, and the variant over which it gives the gain. That is the user's
-// engine if the choice replaces it, and otherwise the baseline. The clause does not name the previous one again.
-func (c *Card) verdictOver(previous *Line) (clause string, base *Line) {
-	ch, leader := c.choice, c.choice.leader()
-	if leader == nil || !leader.hasFigure() {
-		return "no variant can be ranked", previous
+// byValue groups the rows of the store by their values of the keys, under labels such as "work=20us". If the values
+// do not all have the same workloads, each workload is a group under its own name.
+func byValue(all []result.Row, keys []string) (labels []string, rows map[string][]result.Row) {
+	var workloads []string
+	rows, named := map[string][]result.Row{}, map[string][]result.Row{}
+	rests := map[string]map[string]bool{}
+	for _, row := range all {
+		rest, specs := completeCase(&row)
+		if specs == nil {
+			continue
+		}
+		parts := slices.Clone(keys)
+		for i, key := range keys {
+			var value string
+			rest, value = parameter.Cut(rest, key)
+			parts[i] += "=" + value
+		}
+		label := strings.Join(parts, "/")
+		if rests[label] == nil {
+			labels, rests[label] = append(labels, label), map[string]bool{}
+		}
+		rows[label], rests[label][rest] = append(rows[label], row), true
+		workloads, named[row.FullName()] = addOnce(workloads, row.FullName()), append(named[row.FullName()], row)
 	}
-	base = c.Line(c.Baseline)
-	replaced := func(l *Line) bool { return l != leader && l.isUsersEngine() && l.hasFigure() }
-	if i := slices.IndexFunc(c.Lines, replaced); i >= 0 {
-		base = c.Lines[i]
+	if slices.ContainsFunc(labels, func(label string) bool { return !maps.Equal(rests[label], rests[labels[0]]) }) {
+		return workloads, named
 	}
-	if base == leader && len(ch.ranked) > 1 {
-		base = c.rival()
+	return labels, rows
+}
+
+// verdictOver returns the choice in one clause, with the gain of the best other variant over base. Only the first
+// verdict names base.
+func (c *Card) verdictOver(base *Line, first bool) string {
+	others := only(c.rivals(), func(l *Line) bool { return l != base && l.rates[Store] != nil })
+	ch := c.choose(others)
+	best := ch.leader()
+	if best == nil || base == nil || best.Over(base, Store).N == 0 {
+		return "no two variants can be compared"
 	}
-	ratio := leader.Over(base, Store)
-	if base == leader || ratio.N == 0 {
-		return "only " + leader.Variant + " is left", previous
-	}
+	ratio := best.Over(base, Store)
 	gain := summary.Factor(ratio.Median) + "×"
-	if previous == nil || previous.Variant != base.Variant {
+	if first {
 		gain += " the throughput of " + base.Variant
 	}
 	if !ratio.Short() {
 		gain += " (" + summary.Factor(ratio.Lo) + " to " + summary.Factor(ratio.Hi) + ")"
 	}
-	chosen := names(only(ch.chosen, func(l *Line) bool { return l != base }))
-	switch {
-	case ch.outcome == fewSamples:
-		return fmt.Sprintf("%s leads in too few samples, with %s", leader.Variant, gain), base
-	case ratio.Lo <= 1+rank.Margin && ratio.Hi >= 1:
-		return fmt.Sprintf("%s has no clear lead, with %s", leader.Variant, gain), base
-	case len(chosen) > 1:
-		return fmt.Sprintf("choose %s; the first has %s", format.List(chosen, "or"), gain), base
+	if other := c.bestWithXids(); c.condition != "" && other != nil && other != base && other.Over(base, Store).N > 0 {
+		gain += "; " + other.Variant + " has " + summary.Factor(other.Over(base, Store).Median) + "×"
 	}
-	return fmt.Sprintf("choose %s, with %s", leader.Variant, gain), base
+	competes := base.Objection() == "" && slices.Contains(c.rivals(), base)
+	switch {
+	case ch.outcome == fewSamples, ratio.Short():
+		return fmt.Sprintf("%s has %s, in too few samples for a choice", best.Variant, gain)
+	case competes && ratio.Hi*(1+rank.Margin) < 1:
+		return fmt.Sprintf("choose %s, since %s has only %s", base.Variant, best.Variant, gain)
+	case competes && ratio.Lo <= 1+rank.Margin:
+		return fmt.Sprintf("%s has no clear lead, with %s", best.Variant, gain)
+	case len(ch.chosen) > 1:
+		return fmt.Sprintf("choose %s; the first has %s", ch.alternatives(), gain)
+	}
+	return fmt.Sprintf("choose %s, with %s", best.Variant, gain)
 }

@@ -74,28 +74,61 @@ func TestUsersClassEntersTheFinal(t *testing.T) {
 }
 
 func TestEachValueHasAVerdict(t *testing.T) {
-	const sweep = "ycsb-a 2 rwmutex=1 sharded=1 epoch=4; ycsb-a/work=5us 2 rwmutex=1 sharded=2 epoch=2; " +
-		"ycsb-a/work=20us 2 rwmutex=1 sharded=1 epoch=1.04; ycsb-a/work=1ms 2 rwmutex=2 sharded=1 epoch=1"
+	const sweep = "ycsb-a 1 rwmutex=1 sharded=1 epoch=4; ycsb-a/work=5us 1 rwmutex=1 sharded=2 epoch=2; " +
+		"ycsb-a/work=20us 1 rwmutex=1 sharded=0.5 epoch=1.04; ycsb-a/work=1ms 1 rwmutex=2 sharded=0.5 epoch=1"
 	r := ownMixRun(sweep, "work")
-	says(t, answer(r), "Choose by the value of work. At work=0, choose epoch, with 4.00× the throughput of rwmutex "+
-		"(4.00 to 4.00). At work=5us, choose sharded or epoch; the first has 2.00× (2.00 to 2.00). At work=20us, epoch "+
-		"has no clear lead, with 1.04× (1.04 to 1.04). At work=1ms, choose rwmutex, with 2.00× the throughput of sharded|"+
-		"This curve holds for |!mean|!worst case|!xids")
+	r.Rows = append(r.Rows, rows("txn 1 rwmutex=1 epoch=1")...)
+	says(t, answer(r), "Choose by the value of work. "+
+		"At work=0, choose epoch, with 4.00× the throughput of rwmutex (4.00 to 4.00). "+
+		"At work=5us, choose sharded or epoch; the first has 2.00× (2.00 to 2.00). "+
+		"At work=20us, epoch has no clear lead, with 1.04× (1.04 to 1.04). "+
+		"At work=1ms, choose rwmutex, since epoch has only 0.50× (0.50 to 0.50). "+
+		"This curve holds for 1 CPU.|!mean|!worst case|!xids")
 	says(t, summary.New(r).Text(nil), "!mean")
+	r.Scorecard = true
+	if c := New(r, nil); c.Cells(c.Line("epoch"))[4] != Missing || r.StoreRun().About().Swept != "" {
+		t.Errorf("the column of the store has a mean: %q", c.Cells(c.Line("epoch")))
+	}
 
 	stored := ownMixRun(sweep, "")
 	says(t, answer(stored), "Choose epoch: it is the fastest in the mean of 4 workloads")
 	says(t, summary.New(stored).Text(nil), "geometric mean")
 
-	r = ownMixRun("ycsb-a/ops=1 2 rwmutex=2 stamps=1 pipeline=3 epoch=9; "+
-		"ycsb-a/ops=2 2 rwmutex=2 stamps=2 pipeline=3 epoch=9", "ops")
-	says(t, answer(r), "Choose by the value of ops if your rows have commit timestamps and no xids. At ops=1, choose "+
-		"pipeline, with 3.00× the throughput of stamps|At ops=2, choose pipeline, with 1.50× (|"+
-		"All variants but stamps and pipeline need xids in the rows.|!curve")
-	r.Checks = []result.Check{{Variant: "pipeline", Violation: "wrong"}}
-	says(t, answer(r), "!choose pipeline")
+	r = ownMixRun("ycsb-a 2 rwmutex=1 epoch=4; tpc-b 2 rwmutex=1 epoch=3; ycsb-a/work=1us 2 rwmutex=1 epoch=2", "work")
+	says(t, answer(r), "At ycsb-a, choose epoch, with 4.00×|At tpc-b, choose epoch, with 3.00×|At ycsb-a/work=1us, ")
+	r.Rows = append(r.Rows, storeRows("tpc-b/work=1us 2 rwmutex=1 epoch=8")...)
+	says(t, answer(r), "At work=1us, choose epoch, with 4.00×|!At tpc-b")
 	r.Partial, r.Concluded = true, false
-	says(t, answer(r), "the run is incomplete|!At ops")
+	says(t, answer(r), "the run is incomplete|!At work")
+}
+
+// Whatever rules a variant out of the whole run also rules it out at each value.
+func TestValuesRespectObjections(t *testing.T) {
+	for about, object := range map[string]func(r *result.Run, variant string){
+		"check":  func(r *result.Run, v string) { r.Checks = []result.Check{{Variant: v, Violation: "wrong"}} },
+		"growth": func(r *result.Run, v string) { r.Endurance = []result.Endurance{{Variant: v, Grows: true}} },
+		"stall":  func(r *result.Run, v string) { r.Endurance = []result.Endurance{{Variant: v, Stalls: true}} },
+		"sample": func(r *result.Run, v string) { r.Failures = []result.Failure{{Variant: v}} },
+	} {
+		for _, variant := range []string{"epoch", "rwmutex"} {
+			r := ownMixRun("ycsb-a 2 rwmutex=1 sharded=2 epoch=4; ycsb-a/ops=9 2 rwmutex=8 sharded=2 epoch=4", "ops")
+			object(r, variant)
+			t.Run(about, func(t *testing.T) { says(t, answer(r), "At ops=9, choose |!choose "+variant) })
+		}
+	}
+}
+
+func TestValuesStayInTheUsersClass(t *testing.T) {
+	r := ownMixRun("ycsb-a/ops=1 2 rwmutex=2 stamps=1 pipeline=3 epoch=9; "+
+		"ycsb-a/ops=2 2 rwmutex=2 stamps=6 pipeline=3 epoch=9", "ops")
+	says(t, answer(r), "among the designs for rows with commit timestamps and no xids. "+
+		"At ops=1, choose pipeline, with 3.00× the throughput of stamps (3.00 to 3.00); epoch has 9.00×. "+
+		"At ops=2, choose stamps, since pipeline has only 0.50× (0.50 to 0.50); epoch has 1.50×. "+
+		"All variants but stamps and pipeline need xids in the rows.|!curve|!add pipeline")
+	says(t, answer(r.Without([]string{"pipeline"})), "At ops=1, choose stamps, with 0.50× the throughput of rwmutex|"+
+		"add pipeline to -variant")
+	r.Designs[len(designs)].Facts.Adapted = true
+	says(t, answer(r), "Your engine replaces the built-in pipeline|!add pipeline")
 }
 
 func TestCurveOverWork(t *testing.T) {

@@ -22,7 +22,8 @@ import (
 )
 
 // An Engine implements [xidlab/core/timestamp.Engine], with ListReaders. Its first commit gets the timestamp 1, so
-// a store that restarts adds its last stored timestamp to all of them. A reader must end within 2^47 commits.
+// a store that restarts adds its last stored timestamp to all of them. A reader must end within 2^47 commits. A burst
+// of readers grows a table, which takes memory and slows each scan until the last reader in it has ended.
 //
 // Suppose that visible is 6, and that the commits 7 and 8 are running. If 8 finishes its apply first, it cannot
 // publish, because a reader at 8 would miss the rows of 7 (I1). It spins briefly, and then sleeps. Commit 7 sets

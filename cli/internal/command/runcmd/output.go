@@ -170,7 +170,7 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, exclud
 // conclusion is the scorecard, or the matrix of speed-ups if the run has none.
 func conclusion(out runOutput, r *result.Run, answer, excluded []string) (text string) {
 	if card := scorecard.New(r, excluded); card != nil {
-		if s := summary.New(r); s != nil && out.details {
+		if s := summary.New(r); s != nil && (out.details || card.Swept()) {
 			text += "\n" + s.Text(nil)
 		}
 		for _, stage := range result.StoreStages() {
@@ -179,7 +179,7 @@ func conclusion(out runOutput, r *result.Run, answer, excluded []string) (text s
 			}
 		}
 		responds := func(row result.Row) bool { return row.Responses != nil }
-		if out.details || out.explain || slices.ContainsFunc(r.Rows, responds) {
+		if out.details || out.explain || card.Swept() || slices.ContainsFunc(r.Rows, responds) {
 			text += "\n" // after the tables
 		}
 		return text + card.Text(out.details)

@@ -1,6 +1,7 @@
 package runcmd
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -27,14 +28,17 @@ func (p *runPlan) planWork() {
 		cfg.Threads = []int{most}
 	}
 	if cfg.Budget = max(leastForFinalists(cfg), p.sampling()/8); 2*cfg.Budget > p.workloads.Budget {
-		p.notes = append(p.notes, "there is no curve over work in so little time: give a longer -duration")
+		need := time.Duration(float64(2*cfg.Budget) * float64(p.sampling()) / float64(p.workloads.Budget))
+		p.notes = append(p.notes, fmt.Sprint("there is no curve over work in so little time: give -duration ",
+			need.Truncate(10*time.Second)+10*time.Second))
 		return
 	}
 	p.onStore[workStage] = &cfg
 	p.workloads.Budget -= cfg.Budget
 }
 
-// sweptKeys returns the parameters in which alone two workloads of the store differ, separated by commas.
+// sweptKeys returns the parameters in which alone two workloads of the store differ, separated by commas. Two values
+// of work count whatever else differs.
 func sweptKeys(loads []workload.Load) string {
 	var keys []string
 	values := map[[2]string]string{} // by the key and the rest of the name
@@ -45,6 +49,9 @@ func sweptKeys(loads []workload.Load) string {
 		}
 		for _, spec := range mix.Parameters() {
 			rest, value := parameter.Cut(parameter.Complete(mix.Name(), mix.Parameters()), spec.Key)
+			if spec.Key == oltp.WorkKey {
+				rest = ""
+			}
 			at := [2]string{spec.Key, rest}
 			if other, seen := values[at]; seen && other != value && !slices.Contains(keys, spec.Key) {
 				keys = append(keys, spec.Key)

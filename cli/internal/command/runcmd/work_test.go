@@ -51,6 +51,16 @@ func TestCurveOverWork(t *testing.T) {
 	}
 }
 
+func TestNoteNamesADurationWithACurve(t *testing.T) {
+	for _, args := range []string{"-duration 5s", "-duration 70s -variant rwmutex,epoch,hekaton,pipeline"} {
+		notes := strings.Join(planOf(t, args, new(result.Run)).notes, " ")
+		_, advice, _ := strings.Cut(notes, "so little time: give ")
+		if advice == "" || planOf(t, args+" "+advice, new(result.Run)).onStore[workStage] == nil {
+			t.Errorf("%s: the advice %q gives no curve", args, advice)
+		}
+	}
+}
+
 func TestResumedRunKeepsItsCurve(t *testing.T) {
 	for _, planned := range []bool{false, true} {
 		begun := &result.Run{Rows: []result.Row{{Workload: "txn", Variant: "epoch", Threads: 2}}}
@@ -65,6 +75,7 @@ func TestSweptKeys(t *testing.T) {
 	for workloads, want := range map[string]string{
 		"ycsb-a/work=0,20us": "work", "ycsb-a,ycsb-a/work=5us": "work", "ycsb-a/ops=1,4/work=0,1us": "ops,work",
 		"ycsb-a,ycsb-a/ops=4": "", "ycsb-a/ops=1,ycsb-a/reads=9": "", "ycsb-a,ycsb-b": "", "txn-snapshot": "",
+		"ycsb-a,tpc-b/work=1us": "work",
 	} {
 		keys := strings.Split(planOf(t, "-workload "+workloads, new(result.Run)).facts.Swept, ",")
 		if slices.Sort(keys); strings.Join(keys, ",") != want {
