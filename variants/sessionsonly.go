@@ -45,7 +45,7 @@ var SessionsOnly = []Variant{
 			Snapshot: "reads the latest visible timestamp, and registers it in a table of its processor",
 			Blocks:   "readers are lock-free; a commit waits until the earlier commits have written their rows",
 			Order:    "none",
-			Memory:   "hash tables of the readers' timestamps; one that a burst has grown stays until its last reader ends",
+			Memory:   "hash tables of the readers' timestamps; a grown table stays until its last reader ends",
 			Stale:    "a snapshot is valid only until Release",
 			If:       "your rows have commit timestamps and no xids",
 		},
