@@ -21,7 +21,7 @@ func words(e *Engine) (n int) {
 }
 
 // Random calls must match a list of readers, also where the 48 bits of a word wrap around.
-func TestAgainstModel(t *testing.T) {
+func TestAgainstListOfReaders(t *testing.T) {
 	for seed := range uint64(8) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		e := With([]Options{{}, {Shards: 2, Bucket: 1, Share: 2}}[seed%2])
