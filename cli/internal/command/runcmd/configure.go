@@ -45,7 +45,7 @@ const (
 	quickRows   = 25_000 // filling the store takes longer than a short sample
 	manyWorkers = checkcmd.StoreWorkers
 	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
-	traceWeight   = 4
+	traceWeight   = 3
 	sessionWeight = 2 // likewise, with two workloads
 )
 
