@@ -20,8 +20,11 @@ func (l *Line) isUsersEngine() bool { return l.Timestamps && l.Adapted }
 
 // adoptable returns the card with the choice that the user can adopt.
 func (c *Card) adoptable() *Card {
+	if !slices.ContainsFunc(c.Lines, (*Line).isUsersEngine) {
+		return c
+	}
 	ch := c.choose(only(c.Lines, (*Line).hasTimestamps))
-	if !slices.ContainsFunc(c.Lines, (*Line).isUsersEngine) || ch.leader() == nil {
+	if ch.leader() == nil {
 		return c
 	}
 	if ch.outcome == allTie { // but not with the other class
@@ -52,7 +55,7 @@ func (c *Card) otherClass() string {
 		return text
 	}
 	best, features := c.bestWithXids(), ""
-	if best != nil && best.hasAllFeatures() {
+	if best != nil && best.hasAllFeatures() && !leader.Adapted { // a user's engine may do more than its adapter
 		features = " and more features"
 	}
 	if ratio := c.against(best, leader); ratio != "" {

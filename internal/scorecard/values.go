@@ -98,7 +98,7 @@ func byValue(all []result.Row, keys []string) (labels []string, rows map[string]
 	rests := map[string]map[string]bool{}
 	for _, row := range all {
 		rest, specs := completeCase(&row)
-		if specs == nil {
+		if specs == nil || len(row.Slices) == 0 {
 			continue
 		}
 		parts := slices.Clone(keys)

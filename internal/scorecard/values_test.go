@@ -40,7 +40,8 @@ func TestUsersClassComesFirst(t *testing.T) {
 	for speeds, want := range map[string]string{
 		"stamps=1 pipeline=2 epoch=3 hekaton=4": "Choose pipeline" + opening + "it has 2.00× the throughput of stamps|" +
 			"epoch has 1.50× the throughput of pipeline and more features, but needs xids in the rows.|!choose epoch",
-		"stamps=3 pipeline=2 epoch=3":   "Choose stamps" + opening + "it has 1.50× the throughput of pipeline|!add pipeline",
+		"stamps=3 pipeline=2 epoch=3": "Choose stamps" + opening + "it has 1.50× the throughput of pipeline|" +
+			"!add pipeline|!more features",
 		"stamps=2 pipeline=2 epoch=9":   "Choose stamps or pipeline" + opening + "they tie|!No winner",
 		"stamps=1 pipeline=2":           "Choose pipeline" + opening + "|!needs xids",
 		"stamps=1 pipeline=2 hekaton=3": "hekaton has 1.50× the throughput of pipeline, but needs xids",
@@ -98,6 +99,9 @@ func TestEachValueHasAVerdict(t *testing.T) {
 	says(t, answer(r), "At ycsb-a, choose epoch, with 4.00×|At tpc-b, choose epoch, with 3.00×|At ycsb-a/work=1us, ")
 	r.Rows = append(r.Rows, storeRows("tpc-b/work=1us 2 rwmutex=1 epoch=8")...)
 	says(t, answer(r), "At work=1us, choose epoch, with 4.00×|!At tpc-b")
+	r.Rows = append(r.Rows, storeRows("ycsb-a/work=2us 2 rwmutex=1")...)
+	r.Rows[len(r.Rows)-1].Slices = nil
+	says(t, answer(r), "At work=1us|!work=2us,")
 	r.Partial, r.Concluded = true, false
 	says(t, answer(r), "the run is incomplete|!At work")
 }

@@ -99,10 +99,10 @@ func (e *Engine) sleep(ts uint64) {
 	published.Lock()
 	e.mu.Lock()
 	(*e.asleep.Write())[ts] = published
-	e.sleepers.Add(1)
-	e.publishSleepers() // I2: the predecessor may have seen no sleeper
+	e.sleepers.Add(1)   // before it reads visible, while the predecessor writes visible before it reads sleepers
+	e.publishSleepers() // I2: so at least one of the two sees the other
 	e.mu.Unlock()
-	published.Lock()
+	published.Lock() // waits for the Unlock in publishSleepers
 	defer published.Unlock()
 }
 
@@ -110,7 +110,7 @@ func (e *Engine) sleep(ts uint64) {
 func (e *Engine) publishSleepers() {
 	asleep := *e.asleep.Write()
 	for ts := e.visible.Load() + 1; asleep[ts] != nil; ts++ {
-		e.visible.Store(ts)
+		e.visible.Store(ts) // before the commit wakes, so that a reader sees it once it has returned
 		e.sleepers.Add(-1)
 		asleep[ts].Unlock()
 		delete(asleep, ts)
