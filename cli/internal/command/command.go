@@ -115,6 +115,11 @@ The help of each command says what its codes mean.`,
 		listcmd.VersionCommand(inv),
 	}
 	root.Subcommands = append(root.Subcommands, helpCommand(inv, root))
+	for _, c := range root.Subcommands {
+		if c.UsageFunc == nil {
+			c.UsageFunc = flagset.Usage("")
+		}
+	}
 	root.Exec = func(_ context.Context, args []string) error {
 		var names []string
 		for _, c := range root.Subcommands {
@@ -169,11 +174,7 @@ func helpCommand(inv *base.Invocation, root *ffcli.Command) *ffcli.Command {
 				for _, c := range root.Subcommands {
 					names = append(names, c.Name)
 					if c.Name == args[0] {
-						usage := c.UsageFunc
-						if usage == nil {
-							usage = ffcli.DefaultUsageFunc
-						}
-						_, err := io.WriteString(inv.Out, usage(c))
+						_, err := io.WriteString(inv.Out, c.UsageFunc(c))
 						return err
 					}
 				}

@@ -102,6 +102,11 @@ EXIT CODES
        did not occur; or a problem with this machine, such as an unwritable folder
   130  interrupted; the results cover the histories checked so far`,
 		FlagSet: fs,
+		UsageFunc: flagset.Usage("variant with quick save",
+			flagset.Group{Title: "WHAT TO CHECK", Flags: "workload trace isolation level mutant list"},
+			flagset.Group{Title: "TIME AND MACHINE", Flags: "duration threads cpus pinned gc clock seed"},
+			flagset.Group{Title: "FILES", Flags: "o recordings"},
+		),
 		Exec: func(ctx context.Context, args []string) error {
 			files, err := flagset.Interleaved(fs, args)
 			if err != nil {

@@ -83,6 +83,11 @@ EXIT CODES
   4    the go command is missing, or a file could not be written
   130  interrupted; the results cover the searches so far`,
 		FlagSet: fs,
+		UsageFunc: flagset.Usage("variant with budget replay save",
+			flagset.Group{Title: "WHAT TO CHECK", Flags: "program list asked progress starvation mutant mistakes"},
+			flagset.Group{Title: "SEARCH", Flags: "strategy bound seed processes"},
+			flagset.Group{Title: "FILES", Flags: "o"},
+		),
 		Exec: flagset.NoArguments(func(ctx context.Context) error {
 			if err := base.CheckSave(fs, "list", "replay", "starvation"); err != nil {
 				return err

@@ -96,6 +96,11 @@ EXIT CODES
   4    the go command is missing, or a file could not be written
   130  interrupted; nothing was saved`,
 		FlagSet: fs,
+		UsageFunc: flagset.Usage("machine variant with workload quick",
+			flagset.Group{Title: "SIMULATION", Flags: "cores trace length seeds seed processes"},
+			flagset.Group{Title: "VALIDATION", Flags: "validate fit"},
+			flagset.Group{Title: "FILES", Flags: "save plots json"},
+		),
 		Exec: func(ctx context.Context, args []string) error {
 			files, err := flagset.Interleaved(fs, args)
 			if err != nil {
