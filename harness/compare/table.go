@@ -12,8 +12,17 @@ import (
 	"xidlab/internal/format"
 )
 
+// mostUndecided is the most undecided cases that a table lists. More would bury the decided ones.
+const mostUndecided = 8
+
+// listed returns the lines that a table shows.
+func (c *Comparison) listed() []Line {
+	many := c.Count(Undecided) > mostUndecided
+	return slices.DeleteFunc(slices.Clone(c.Lines), func(l Line) bool { return many && l.Verdict == Undecided })
+}
+
 // Write writes the comparison as text: a table for each mode, followed by the reasons for undecided
-// cases, and a legend at the end.
+// cases, and a legend at the end. If many cases are undecided, it only counts them.
 func Write(w io.Writer, c *Comparison) error {
 	if c.GoTest {
 		return writeOutputs(w, c)
@@ -30,7 +39,7 @@ func Write(w io.Writer, c *Comparison) error {
 	}
 	var modes []string
 	var whys footnotes
-	for _, l := range c.Lines {
+	for _, l := range c.listed() {
 		if !slices.Contains(modes, l.Mode) {
 			modes = append(modes, l.Mode)
 		}
@@ -42,7 +51,7 @@ func Write(w io.Writer, c *Comparison) error {
 	for _, mode := range modes {
 		t := format.Table{Align: string(align)}
 		t.Row("workload", "thr", "variant", "A"+unit, "B"+unit, "B/A", "interval", "n", "lag-1", "allocs/op", "")
-		for _, l := range c.Lines {
+		for _, l := range c.listed() {
 			if l.Mode != mode {
 				continue
 			}
@@ -96,7 +105,7 @@ func writeOutputs(w io.Writer, c *Comparison) error {
 	}
 	t.Row("benchmark", "A"+unit, "B"+unit, "B/A", "interval", "n", "B/op", "allocs/op", "")
 	var whys footnotes
-	for _, l := range c.Lines {
+	for _, l := range c.listed() {
 		interval, bytes, allocs := "-", "", ""
 		if l.Hi > 0 {
 			interval = format.Fixed(l.Lo, 4) + " to " + format.Fixed(l.Hi, 4)
@@ -162,6 +171,18 @@ func (f *footnotes) verdict(l Line) string {
 func writeTotals(b *strings.Builder, c *Comparison, whys footnotes) {
 	for i, why := range whys {
 		fmt.Fprintf(b, "undecided %d: %s\n", i+1, format.Line(why))
+	}
+	var reasons []string
+	cases := map[string]int{}
+	for _, l := range c.Lines {
+		if l.Verdict == Undecided && len(whys) == 0 {
+			if cases[l.Why]++; cases[l.Why] == 1 {
+				reasons = append(reasons, l.Why)
+			}
+		}
+	}
+	for _, why := range reasons {
+		fmt.Fprintf(b, "%d undecided: %s\n", cases[why], format.Line(why))
 	}
 	fmt.Fprintf(b, "\nB against A: %d slower, %d faster, %d the same within %.6g %%, %d undecided.\n", c.Count(Slower), c.Count(Faster), c.Count(Same), 100*c.Margin, c.Count(Undecided))
 }

@@ -38,8 +38,8 @@ func Command(inv *base.Invocation) *ffcli.Command {
 of one run. Files are unpaired, so a difference counts only if it exceeds the
 machine's drift between the runs.
 
-A default run has few samples outside its headline mode; use run -slices for more.
-The cases of its store stage follow in a table of their own.
+The cases of the store stage have a table of their own. A table with many undecided cases
+only counts them; -row selects some, and -json has all.
 
 A and B may also be two outputs of go test -bench (plain, -v or -json), best with
 -count 10. Such runs are unpaired: a benchmark case is slower or faster only if its whole
@@ -153,6 +153,7 @@ func compareVariants(a, b, in string, o compare.Options) (none finding, err erro
 		return none, err
 	}
 	c.setFiles(in, in)
+	c.command = r.Command
 	return c, nil
 }
 

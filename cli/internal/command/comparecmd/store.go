@@ -3,7 +3,6 @@ package comparecmd
 import (
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 
 	"xidlab/harness/compare"
@@ -17,6 +16,8 @@ import (
 type finding struct {
 	*compare.Comparison
 	Store *compare.Comparison `json:"store,omitempty"`
+
+	command []string // of the run whose variants are compared, or nil
 }
 
 // withStore compares two runs, and then the cases that ofStore selects from each.
@@ -42,7 +43,7 @@ func withStore(a, b *result.Run, o compare.Options, ofStore func(*result.Run) []
 	case err == nil && (len(a.Store) == 0) != (len(b.Store) == 0):
 		main.Warnings = append(main.Warnings, "Only one run has a store stage, so that is not compared.")
 	}
-	return finding{main, store}, err
+	return finding{Comparison: main, Store: store}, err
 }
 
 // pairedRows returns the final if it has both variants, and else the first samples.
@@ -71,14 +72,4 @@ func (f finding) setFiles(a, b string) {
 			c.A.File, c.B.File = a, b
 		}
 	}
-}
-
-func (f finding) write(w io.Writer) error {
-	if err := compare.Write(w, f.Comparison); err != nil || f.Store == nil {
-		return err
-	}
-	if _, err := fmt.Fprint(w, "\nTHE STORE\n"); err != nil {
-		return err
-	}
-	return compare.Write(w, f.Store)
 }

@@ -1,0 +1,115 @@
+package comparecmd
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"xidlab/harness/compare"
+	"xidlab/harness/stats"
+	"xidlab/internal/format"
+)
+
+// write prints the answer, and then the tables. The store comes first, because it is closest to a database.
+func (f finding) write(w io.Writer) error {
+	answer := sentence(f.Comparison, "case")
+	if f.Store != nil {
+		answer = sentence(f.Store, "store case") + " " + sentence(f.Comparison, "other case")
+	}
+	var b strings.Builder
+	b.WriteString(format.Paragraph("", 2, format.Line(answer)))
+	if remedy := f.remedy(); remedy != "" {
+		b.WriteString(format.Line(remedy) + "\n") // a command must stay in one line
+	}
+	if b.WriteString("\n"); f.Store != nil {
+		b.WriteString("THE STORE\n")
+		_ = compare.Write(&b, f.Store) // a builder takes everything
+		b.WriteString("\nTHE OTHER CASES\n")
+	}
+	_ = compare.Write(&b, f.Comparison)
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+// sentence counts the verdicts, the worst first. noun names one case.
+func sentence(c *compare.Comparison, noun string) string {
+	a, b := cmp.Or(c.A.Variant, "A"), cmp.Or(c.B.Variant, "B")
+	total := len(c.Lines) + len(c.OnlyA) + len(c.OnlyB)
+	share := func(n int) string {
+		switch {
+		case n < total:
+			return fmt.Sprintf("%d of %s", n, format.Plural(total, noun))
+		case n == 1:
+			return "the only " + noun
+		}
+		return "all " + format.Plural(total, noun)
+	}
+	var decided, open []string
+	for _, v := range []struct {
+		verdict    compare.Verdict
+		is, linker string
+	}{{compare.Slower, "slower", "than"}, {compare.Faster, "faster", "than"}, {compare.Same, "as fast", "as"}} {
+		if n := c.Count(v.verdict); n > 0 && decided == nil {
+			decided = append(decided, fmt.Sprintf("%s is %s %s %s in %s", b, v.is, v.linker, a, share(n)))
+		} else if n > 0 {
+			decided = append(decided, fmt.Sprintf("%s in %d", v.is, n))
+		}
+	}
+	if decided == nil {
+		decided = []string{fmt.Sprintf("%s cannot be told from %s in %s", b, a, share(total))}
+	}
+	for _, rest := range []struct {
+		n    int
+		what string
+	}{{c.Count(compare.Undecided), "undecided"}, {len(c.OnlyA) + len(c.OnlyB), "on one side only"}} {
+		if rest.n > 0 {
+			open = append(open, fmt.Sprint(rest.n, " ", rest.what))
+		}
+	}
+	if len(c.Problems) > 0 {
+		open = append(open, format.Plural(len(c.Problems), "problem")+" in the files")
+	}
+	if open == nil {
+		return format.List(decided, "and") + "."
+	}
+	return format.List(decided, "and") + " (" + strings.Join(open, ", ") + ")."
+}
+
+// remedy returns the command for the cases that lack only samples or precision, or "".
+func (f finding) remedy() string {
+	samples := 0
+	for _, c := range []*compare.Comparison{f.Comparison, f.Store} {
+		for _, l := range cmp.Or(c, new(compare.Comparison)).Lines {
+			need := stats.Need(1 - (1-c.Each)/2)
+			if l.Verdict == compare.Undecided && (l.N < need || l.Lo <= 1+c.Margin && l.Hi >= 1/(1+c.Margin)) {
+				samples = max(samples, 2*need, 2*(l.N+l.Dropped)) // external load costs some
+			}
+		}
+	}
+	switch {
+	case samples == 0:
+		return ""
+	case f.GoTest:
+		return fmt.Sprintf("To decide more, repeat both with go test -bench . -count %d", samples)
+	case len(f.command) < 2:
+		return fmt.Sprintf("To decide more, repeat both with xbench run -slices %d", samples)
+	}
+	command := slices.Concat(without(f.command, "variant", "slices", "baseline"),
+		[]string{"-variant", f.A.Variant + "," + f.B.Variant, "-slices", fmt.Sprint(samples)})
+	return "This command decides more: " + format.Command(command)
+}
+
+// without returns a command line less some flags that take a value.
+func without(args []string, flags ...string) (rest []string) {
+	for i := 0; i < len(args); i++ {
+		name, _, joined := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
+		if !strings.HasPrefix(args[i], "-") || !slices.Contains(flags, name) {
+			rest = append(rest, args[i])
+		} else if !joined {
+			i++
+		}
+	}
+	return rest
+}

@@ -1,0 +1,66 @@
+package comparecmd
+
+import (
+	"strings"
+	"testing"
+
+	"xidlab/harness/compare"
+)
+
+// comparison has a line for each letter: slower, faster, equal or undecided.
+func comparison(verdicts string) *compare.Comparison {
+	c := &compare.Comparison{A: compare.Side{Variant: "a"}, B: compare.Side{Variant: "b"}, Each: 0.99, Margin: 0.05}
+	for _, letter := range verdicts {
+		l := compare.Line{Workload: "case-" + string(letter), N: 3, Verdict: map[rune]compare.Verdict{
+			's': compare.Slower, 'f': compare.Faster, 'e': compare.Same, 'u': compare.Undecided}[letter]}
+		if letter == 'u' {
+			l.Why = "too few"
+		}
+		c.Lines = append(c.Lines, l)
+	}
+	return c
+}
+
+func TestSentence(t *testing.T) {
+	for verdicts, want := range map[string]string{
+		"fff":   "b is faster than a in all 3 cases.",
+		"e":     "b is as fast as a in the only case.",
+		"ffesu": "b is slower than a in 1 of 5 cases, faster in 2 and as fast in 1 (1 undecided).",
+		"uu":    "b cannot be told from a in all 2 cases (2 undecided).",
+	} {
+		if got := sentence(comparison(verdicts), "case"); got != want {
+			t.Errorf("%s: %s", verdicts, got)
+		}
+	}
+	c := comparison("f")
+	c.OnlyB, c.Problems = []string{"x"}, []string{"truncated"}
+	if got := sentence(c, "case"); got != "b is faster than a in 1 of 2 cases (1 on one side only, 1 problem in the files)." {
+		t.Error(got)
+	}
+}
+
+func TestAnswerComesFirst(t *testing.T) {
+	text := func(f finding) string {
+		var b strings.Builder
+		if err := f.write(&b); err != nil {
+			t.Fatal(err)
+		}
+		return strings.Join(strings.Fields(b.String()), " ")
+	}
+	command := strings.Fields("xbench run -with ./b -slices=3 -variant a,b,c -baseline c -o here -workload txn")
+	got := text(finding{comparison("s" + strings.Repeat("u", 9)), comparison("ff"), command})
+	const want = "b is faster than a in all 2 store cases. b is slower than a in 1 of 10 other cases (9 undecided). " +
+		"This command decides more: xbench run -with ./b -workload txn -variant a,b -slices 18 THE STORE"
+	if !strings.HasPrefix(got, want) || strings.Contains(got, "case-u") || !strings.Contains(got, "9 undecided: too few") ||
+		strings.Index(got, "case-f") > strings.Index(got, "case-s") {
+		t.Error(got)
+	}
+	if got := text(finding{Comparison: comparison("fu")}); !strings.Contains(got, "case-u") {
+		t.Errorf("a single undecided case is not listed: %s", got)
+	}
+	unequal := comparison("fu") // more samples would not help
+	unequal.Lines[1].N, unequal.Lines[1].Lo, unequal.Lines[1].Hi = 99, 2, 3
+	if got := text(finding{Comparison: unequal}); strings.Contains(got, "-slices") {
+		t.Error(got)
+	}
+}
