@@ -85,7 +85,7 @@ func TestOutput(t *testing.T) {
 			t.Errorf("%s: %v, %+v", name, err, v)
 		}
 	}
-	if _, err := e.eval("output check"); err == nil || !strings.Contains(err.Error(), "choose from explore, mutants, progress") {
+	if _, err := e.eval("output check"); err == nil || !strings.Contains(err.Error(), "choose from details, explore, mutants") {
 		t.Errorf("the output of a command that is not shown: %v", err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 // outputVerbs are those that show what a command printed, as it printed it.
 var outputVerbs = map[string]verb{
-	"output": {"output explore|progress|mutants|summary", (*engine).output},
+	"output": {"output explore|progress|mutants|summary|details", (*engine).output},
 }
 
 func (e *engine) output(c *call, _ style) (value, error) {
@@ -16,12 +16,12 @@ func (e *engine) output(c *call, _ style) (value, error) {
 		return value{}, err
 	}
 	name := c.args[0]
-	if name == "summary" {
-		return e.summary()
+	if name == "summary" || name == "details" {
+		return e.summary(name == "details")
 	}
 	kind := map[string]string{"explore": "explore", "progress": "explore", "mutants": "mutants"}[name]
 	if kind == "" {
-		return value{}, unknown("output", name, []string{"explore", "progress", "mutants", "summary"})
+		return value{}, unknown("output", name, []string{"explore", "progress", "mutants", "summary", "details"})
 	}
 	f, err := e.store.evidenceOf(kind)
 	if err != nil {
@@ -53,12 +53,15 @@ func (e *engine) output(c *call, _ style) (value, error) {
 	return listing(b.String(), f.path), nil
 }
 
-func (e *engine) summary() (value, error) {
+func (e *engine) summary(details bool) (value, error) {
 	card, f, err := e.card("scorecard")
 	if err != nil {
 		return value{}, err
 	}
-	return listing(card.Text(false), f.path), nil
+	if details {
+		return listing(card.Details(), f.path), nil
+	}
+	return listing(card.Text(), f.path), nil
 }
 
 func listing(text, from string) value {

@@ -47,7 +47,8 @@ func (l *Line) judgePairs(c *Comparison, p pairs) {
 // machines, their ratios to those of the baseline.
 func (c *Comparison) samples(r *result.Run, row *result.Row, o Options) (values []float64) {
 	if c.Relative {
-		if base := r.BaselineOf(row); base != nil {
+		plain := result.Run{Rows: r.Rows} // the two runs may have named different baselines
+		if base := plain.BaselineOf(row); base != nil {
 			return pairUp(r, base, row, o).ratios
 		}
 		return nil

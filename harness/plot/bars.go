@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"cmp"
 	"math"
 
 	"gonum.org/v1/plot/vg"
@@ -17,7 +18,9 @@ type barLayout struct {
 }
 
 var (
-	largeBars = &barLayout{width: 680, row: 24, text: 13, value: 56} // for one panel on a slide
+	largeBars = &barLayout{width: 680, row: 24, text: 13, value: 62} // for one panel on a slide
+	pageBars  = &barLayout{width: 900, row: 17, text: 11, value: 54} // for the same on a page
+	phoneBars = &barLayout{width: inlineWidth - 4, row: 13, text: 9.5, value: 46}
 	smallBars = &barLayout{width: groupedWidth, row: 14, text: 10, value: 42}
 )
 
@@ -31,13 +34,25 @@ func (c *Chart) logBars() bool {
 func (c *Chart) barsSize() (w, h vg.Length) {
 	column := 2 * c.bars.value
 	for _, name := range c.categories {
-		column = max(column, words(c.bars.text, ink, true).Width(name)+c.bars.text)
+		column = max(column, vg.Length(c.barHeads())*words(c.bars.text, ink, true).Width(name)+c.bars.text)
 	}
 	return max(c.bars.width, c.barLabelsWidth()+column*vg.Length(len(c.categories))), c.bars.row * c.barRows()
 }
 
 // barRows counts the rows, with the head of each panel and an empty row between two panels.
-func (c *Chart) barRows() vg.Length { return vg.Length(len(c.panels)*(len(c.panels[0].lines)+2) - 1) }
+func (c *Chart) barRows() vg.Length {
+	return vg.Length(len(c.panels)*(len(c.panels[0].lines)+1+c.barHeads()) - 1)
+}
+
+// barHeads is the number of rows in the head of a panel. The chart's title explains a single column.
+func (c *Chart) barHeads() int { return min(len(c.panels)*len(c.categories)-1, 1) }
+
+// inLayout returns c with other measures of its bars.
+func (c *Chart) inLayout(bars *barLayout) *Chart {
+	other := *c
+	other.bars = bars
+	return &other
+}
 
 func (c *Chart) barLabelsWidth() (w vg.Length) {
 	for _, p := range c.panels {
@@ -59,7 +74,7 @@ func barLabel(l line) string {
 func (c *Chart) drawBars(dc draw.Canvas, in *inline) {
 	row := dc.Size().Y / c.barRows()
 	for _, p := range c.panels {
-		dc.Min.Y = dc.Max.Y - row*vg.Length(len(p.lines)+1)
+		dc.Min.Y = dc.Max.Y - row*vg.Length(len(p.lines)+c.barHeads())
 		plotter{c, p, in}.bars(dc, row)
 		dc.Max.Y = dc.Min.Y - row
 	}
@@ -72,7 +87,7 @@ func (pn plotter) bars(dc draw.Canvas, row vg.Length) {
 	style.YAlign, head.YAlign = draw.YCenter, draw.YCenter
 	left := dc.Min.X + c.barLabelsWidth()
 	_, _, least, most := c.dataRange()
-	start, share := 0.0, func(y float64) float64 { return y / most }
+	start, share := 0.0, func(y float64) float64 { return y / cmp.Or(most, 1) }
 	if c.logBars() {
 		start, share = 1, func(y float64) float64 { return math.Log(y/least) / math.Log(most/least) }
 	}
@@ -80,13 +95,23 @@ func (pn plotter) bars(dc draw.Canvas, row vg.Length) {
 	toX := func(category, value float64) vg.Length {
 		return left + column*vg.Length(category) + (column-c.bars.value)*vg.Length(share(value))
 	}
-	dc.FillText(head, vg.Point{X: dc.Min.X, Y: dc.Max.Y - row/3}, pn.title)
-	for i, name := range c.categories {
-		dc.FillText(head, vg.Point{X: left + column*vg.Length(i), Y: dc.Max.Y - row/3}, name)
-		dc.StrokeLine2(ruleStyle, toX(float64(i), 1), dc.Min.Y, toX(float64(i), 1), dc.Max.Y-row)
+	top := dc.Max.Y - row*vg.Length(c.barHeads())
+	if c.barHeads() > 0 {
+		dc.FillText(head, vg.Point{X: dc.Min.X, Y: dc.Max.Y - row/3}, pn.title)
+		for i, name := range c.categories {
+			dc.FillText(head, vg.Point{X: left + column*vg.Length(i), Y: dc.Max.Y - row/3}, name)
+		}
+	}
+	for i := range c.categories {
+		for _, r := range c.figure.rules {
+			dc.StrokeLine2(ruleStyle, toX(float64(i), r.at), dc.Min.Y, toX(float64(i), r.at), top)
+		}
 	}
 	for i, l := range pn.lines {
-		pens, y := pn.pens(l), dc.Max.Y-row*(vg.Length(i)+1.5)
+		pens, y := pn.pens(l), top-row*(vg.Length(i)+0.5)
+		if l.grey {
+			pens.series = pens.leader
+		}
 		style.Color = pens.label
 		dc.FillText(style, vg.Point{X: dc.Min.X, Y: y + 2}, barLabel(l))
 		for _, pt := range l.points {
@@ -96,11 +121,15 @@ func (pn plotter) bars(dc draw.Canvas, row vg.Length) {
 				dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 0.65*row - 3}, from+1.5, y, to-1.5, y)
 			}
 			dc.StrokeLine2(draw.LineStyle{Color: pens.label, Width: 1.2}, toX(pt.x, pt.lo), y, toX(pt.x, pt.hi), y)
-			if !pt.hollow { // legible on a dark bar
+			if !pt.hollow && !l.grey { // legible on a dark bar
 				lo, hi := max(from, toX(pt.x, pt.lo)), min(to, toX(pt.x, pt.hi))
 				dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 1.2}, lo, y, hi, y)
 			}
-			dc.FillText(style, vg.Point{X: toX(pt.x, max(pt.hi, 1)) + 4, Y: y + 2}, summary.Factor(pt.y)+"×")
+			text, end := c.figure.text(pt.y), pt.hi
+			if len(c.figure.rules) > 0 { // a ratio
+				text, end = summary.Factor(pt.y)+"×", max(pt.hi, 1)
+			}
+			dc.FillText(style, vg.Point{X: toX(pt.x, end) + 4, Y: y + 2}, text)
 			pn.in.mark(vg.Point{X: toX(pt.x, pt.y), Y: y}, c, pn.panel, l, pt)
 		}
 	}

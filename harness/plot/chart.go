@@ -42,6 +42,7 @@ type Chart struct {
 	grouped         bool       // a dot plot in landscape format; see drawGrouped
 	bars            *barLayout // of a landscape format with bars, or nil
 	keyed           bool       // the lines converge, so a legend names them instead of labels at their ends
+	low             bool       // in a page, its panel is low enough for the first screen of a phone
 	total           string     // the category that summarizes the others, or ""
 	verdicts        bool       // lines are verdicts, not variants
 	predicted       bool       // the points are predictions; see plotter.predictions

@@ -64,6 +64,7 @@ type drawing struct {
 	workloads []workload
 	page      bool                           // see ForPage
 	sweeps    func() []scorecard.Sweep       // found when first asked for, as that takes its time
+	card      func() *scorecard.Card         // likewise; it may be nil
 	known     map[*result.Row]result.Figures // see figures
 }
 
@@ -75,6 +76,7 @@ type workload struct {
 
 func newDrawing(r *result.Run) *drawing {
 	d := &drawing{run: r, looks: assignLooks(variantsOf(r)), known: map[*result.Row]result.Figures{}}
+	d.card = sync.OnceValue(func() *scorecard.Card { return scorecard.Ranking(r, nil) })
 	d.sweeps = sync.OnceValue(func() []scorecard.Sweep { return scorecard.Sweeps(r) })
 	for _, row := range r.Comparable() {
 		at := slices.IndexFunc(d.workloads, func(w workload) bool { return w.name == row.Workload })

@@ -22,6 +22,9 @@ import (
 // native tooltips. All element ids start with id, which must be unique in the page. The output is
 // deterministic.
 func (c *Chart) Inline(id string) (string, error) {
+	if c.bars == largeBars {
+		return c.inLayout(phoneBars).InlineWide(id)
+	}
 	if len(c.panels) == 1 {
 		return c.inlinePanel(id, c.panels[0])
 	}
@@ -42,6 +45,7 @@ func (c *Chart) Inline(id string) (string, error) {
 const (
 	inlineWidth  = vg.Length(280)
 	inlineHeight = vg.Length(205)
+	lowHeight    = vg.Length(125)
 )
 
 // InlineWide is [Chart.Inline] in landscape format: one svg with all panels, legible at 800 CSS pixels
@@ -50,12 +54,18 @@ func (c *Chart) InlineWide(id string) (string, error) {
 	if !c.grouped {
 		return "", nil
 	}
+	if c.bars == largeBars {
+		c = c.inLayout(pageBars)
+	}
 	w, h := c.groupedSize()
 	return c.inlineSVG(id, c.title, c.Alt(), w+4, h+6, c.drawGrouped)
 }
 
 func (c *Chart) inlinePanel(id string, p panel) (string, error) {
 	w, h := inlineWidth, inlineHeight
+	if c.low {
+		h = lowHeight
+	}
 	if c.categories != nil {
 		h = 50 + c.legendHeight(w-4) + c.dotsHeight()
 	} else if c.keyed {

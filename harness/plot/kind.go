@@ -31,9 +31,9 @@ func Kinds() []Kind {
 		{"store", "speed-up on each workload of the store stage", (*drawing).store},
 		{"length", "speed-up in the store against the operations in a transaction", (*drawing).length},
 		{"sweep", "throughput and speed-up against a parameter, such as sweep-shards", (*drawing).sweep},
-		{"reader", "throughput and retained versions beside a reader that stays open", (*drawing).reader},
+		{"reader", "memory, old versions and throughput beside a reader that stays open", (*drawing).reader},
 		{"endurance", "heap, throughput, horizon lag and tail latency against time", (*drawing).endurance},
-		{"scorecard", "speed-up over the best other design in each setting; fits a slide", (*drawing).scorecard},
+		{"scorecard", "the speed-up over the baseline that decides the ranking; fits a slide", (*drawing).scorecard},
 	}
 }
 

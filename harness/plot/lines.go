@@ -14,6 +14,7 @@ type line struct {
 	name   string
 	remark string // follows the name in its label
 	look   look
+	grey   bool    // a bar that is only there for comparison
 	points []point // ascending by x
 }
 

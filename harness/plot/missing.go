@@ -64,7 +64,7 @@ var wanting = map[string]string{
 	"sweep":      "measure several values of a parameter, as with xbench run -duration 20s ",
 	"reader":     "measure it with xbench run -workload ycsb-a,ycsb-a/hold=3s",
 	"endurance":  "measure it with xbench run -endure 5s",
-	"scorecard":  "measure two variants or more on all workloads with xbench run",
+	"scorecard":  "measure two variants or more with xbench run, without a sweep over the store",
 }
 
 // sweepFlags returns flags that measure two values of a parameter, or of reads if there is no such parameter.

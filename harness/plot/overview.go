@@ -16,7 +16,7 @@ func (d *drawing) store() []*Chart {
 	if s == nil {
 		return nil
 	}
-	card := scorecard.New(d.run, nil)
+	card := d.card()
 	if final := summary.New(scorecard.FinalCases(d.run)); final != nil && card != nil && final.Baseline == s.Baseline {
 		finalists := slices.DeleteFunc(slices.Clone(s.Variants), func(v string) bool {
 			return v == s.Baseline || card.Line(v) == nil || !card.Line(v).InFinal()

@@ -2,6 +2,8 @@ package plot
 
 import (
 	"fmt"
+	"image/color"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -73,41 +75,87 @@ func TestLookDependsOnTheNameAlone(t *testing.T) {
 	}
 }
 
-func TestChartsCompareWithTheBestOtherDesign(t *testing.T) {
+func TestEachChartHasOneDenominator(t *testing.T) {
 	designs := append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 8, Trace: 3, Store: 1.5})
-	for name, want := range map[string][]string{
-		"scorecard":       {"alone", "0.125×", "0.25×", "2×", "4×"},
-		"length-rival":    {"1", "0.667×", "0.833×", "1.2×", "1.2×"},
-		"length-baseline": {"1", "1.25×", "1.5×", "1.5×"},
+	r := scorecardtest.Run(designs...)
+	r.RanksByStore = true
+	for name, want := range map[string]string{
+		"scorecard":       "Speed-up over rwmutex: epoch 1.5× sharded 1.25× rwmutex 1×",
+		"length-rival":    "Speed-up over sharded by transaction length: rwmutex 0.8× epoch 1.2× epoch-tsc 1.2×",
+		"length-baseline": "Speed-up over rwmutex by transaction length: sharded 1.25× epoch 1.5× epoch-tsc 1.5×",
 	} {
-		charts := Charts(scorecardtest.Run(designs...))
-		_, rows := charts[slices.IndexFunc(charts, func(c *Chart) bool { return c.Name == name })].Table()
-		for i := range rows[0] {
-			rows[0][i], _, _ = strings.Cut(rows[0][i], " (")
+		charts, _ := Select(Charts(r), name)
+		got := charts[0].Title() + ":"
+		heads, rows := charts[0].Table()
+		for i, cell := range rows[0][1:] {
+			got += " " + heads[i+1] + " " + strings.Fields(cell)[0]
 		}
-		if !slices.Equal(rows[0], want) {
-			t.Errorf("%s starts with %q, want %q", name, rows[0], want)
+		if got != want {
+			t.Errorf("%s starts with %q, want %q", name, got, want)
 		}
 	}
-	if c := only(Charts(scorecardtest.Run(designs[2:]...)), "scorecard")[0]; c.Title() != "Speed-up over epoch" {
-		t.Errorf("with one design the title is %q", c.Title())
+}
+
+// A bar is a stroke that is wider than any line.
+func drawnBars(c *Chart) (lengths []vg.Length, colours []color.Color) {
+	var drawn recorder.Canvas
+	w, h := c.size()
+	c.draw(draw.NewCanvas(&drawn, w, h))
+	var width vg.Length
+	var colour color.Color
+	for _, action := range drawn.Actions {
+		switch a := action.(type) {
+		case *recorder.SetLineWidth:
+			width = a.Width
+		case *recorder.SetColor:
+			colour = a.Color
+		case *recorder.Stroke:
+			if width >= 4 {
+				lengths, colours = append(lengths, a.Path[1].Pos.X-a.Path[0].Pos.X), append(colours, colour)
+			}
+		}
+	}
+	return lengths, colours
+}
+
+func TestScorecardBarsHaveTheRatiosOfTheTable(t *testing.T) {
+	for _, top := range []float64{3, 200} {
+		r := scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "mine", Alone: 1, Trace: 1, Store: 0.5},
+			scorecardtest.Design{Name: "readview", Alone: 1, Trace: 1, Store: top})...)
+		r.RanksByStore, r.Designs = true, result.Designs{{Variant: "mine", Source: "hash"}}
+		c := only(Charts(r), "scorecard")[0]
+		lengths, colours := drawnBars(c)
+		if w, _ := c.size(); len(lengths) != 5 || lengths[0] < 0.7*w {
+			t.Fatalf("the bars have the lengths %v, of %v", lengths, w)
+		}
+		for i, want := range []float64{top, 1.5, 1.25, 1, 0.5} {
+			if got := float64(lengths[i] / lengths[3]); math.Abs(got/want-1) > 1e-6 || (colours[i] == pale) != (i%4 != 0) {
+				t.Errorf("bar %d has the length %v and the colour %v, want %v", i, got, colours[i], want)
+			}
+		}
+	}
+}
+
+func TestHeapBarsAreSorted(t *testing.T) {
+	r := scorecardtest.Run(scorecardtest.Three()...)
+	r.Rows, r.Stages = r.Store, result.Stages{RanksByStore: true, Facts: &result.RunFacts{Named: true}}
+	for i, row := range r.Rows {
+		mib := map[string]float64{"rwmutex": 4, "sharded": 1, "epoch": 2}[row.Variant]
+		r.Rows[i].Params = []result.Param{{Key: "hold", Value: "1s"}}
+		r.Rows[i].Metrics = []result.Metric{{Name: "heap-growth-MiB", Value: mib}, {Name: "retained-versions"}}
+	}
+	c := only(Charts(r), "reader")[0]
+	lengths, colours := drawnBars(c)
+	if len(lengths) != 3 || math.Abs(float64(lengths[2]/lengths[0])-4) > 1e-6 || colours[1] == pale || colours[0] != pale ||
+		!strings.Contains(c.Alt(), "lowest sharded 1 MiB") {
+		t.Errorf("lengths %v, colours %v: %s", lengths, colours, c.Alt())
 	}
 }
 
 func TestBarsGrowWithTheAmount(t *testing.T) {
 	r := runOf(t, "a none 1 1, a few 1 1, a many 1 1")
 	r.Rows[1].BytesPerOp, r.Rows[2].BytesPerOp = 10, 1000
-	var drawn recorder.Canvas
-	newDrawing(r).memory()[0].draw(draw.NewCanvas(&drawn, 800, 300))
-	var width vg.Length
-	var bars []vg.Length
-	for _, action := range drawn.Actions {
-		if set, ok := action.(*recorder.SetLineWidth); ok {
-			width = set.Width
-		} else if s, ok := action.(*recorder.Stroke); ok && width == 4 {
-			bars = append(bars, s.Path[1].Pos.X-s.Path[0].Pos.X)
-		}
-	}
+	bars, _ := drawnBars(newDrawing(r).memory()[0])
 	if len(bars) != 3 || bars[0] != 0 || bars[1] <= 0 || bars[2] <= bars[1] {
 		t.Errorf("the bars of 0, 10 and 1000 bytes have the lengths %v", bars)
 	}

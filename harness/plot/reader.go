@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -53,14 +54,42 @@ func (d *drawing) reader() []*Chart {
 			capped = append(capped, row.Variant)
 		}
 	}
+	heap := d.readerHeap()
 	d.caption(rates, "Medians of the samples. A scanning reader competes with the workers for the CPUs.")
 	d.caption(versions, "Medians of the samples. Without a list of its guards, a design keeps every version.")
 	if len(capped) > 0 {
-		for _, c := range []*Chart{rates, versions} {
+		for _, c := range append(heap, rates, versions) {
 			c.caveat("The memory cap ended samples of " + format.List(capped, "and") + " early, which flatters them.")
 		}
 	}
-	return append(rates.dotted("reader"), versions.dotted("reader")...)
+	return slices.Concat(heap, rates.dotted("reader"), versions.dotted("reader"))
+}
+
+// readerHeap draws the memory of the short table, the smallest first.
+func (d *drawing) readerHeap() []*Chart {
+	if d.card() == nil {
+		return nil
+	}
+	c := &Chart{
+		Name: "reader-heap", title: "Heap growth beside a long reader", subtitle: "lower is better",
+		yLabel: "heap growth", grouped: true, bars: largeBars,
+		figure: figure{text: func(y float64) string { return plain(y) + " MiB" }, name: "heap growth", fixed: true, order: -1},
+	}
+	for _, s := range d.card().Standings() {
+		if s.Held == nil {
+			continue
+		}
+		if mib, ok := s.Held.Metric(scorecard.HeapGrowth); ok {
+			mix, reader := splitReader(s.Held)
+			d.addBar(c, s, single(mib, false, ""))
+			c.subtitle = "lower is better (" + join(mix, reader, format.Plural(s.Held.Threads, "worker")) + ")"
+		}
+	}
+	for _, p := range c.panels {
+		slices.SortStableFunc(p.lines, func(a, b line) int { return cmp.Compare(a.points[0].y, b.points[0].y) })
+	}
+	d.caption(c, "Medians of the samples. "+colourNote)
+	return c.dotted("figure")
 }
 
 func isCapped(s result.Slice) bool { return s.Capped }

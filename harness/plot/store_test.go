@@ -2,12 +2,10 @@ package plot
 
 import (
 	"math"
-	"slices"
 	"strings"
 	"testing"
 
 	"xidlab/harness/result"
-	"xidlab/internal/scorecard"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -54,20 +52,5 @@ func TestStorePlotShowsTheFinal(t *testing.T) {
 			"epoch are from the final") != (want == 3) {
 			t.Errorf("the caption at %v is %q", want, caption)
 		}
-	}
-}
-
-func TestScorecardPlotNamesAbsentRivals(t *testing.T) {
-	r := scorecardtest.Run(scorecardtest.Three()...)
-	caveats := func() string { return strings.Join(newDrawing(r).scorecard()[0].Caveats(), " ") }
-	if got := caveats(); strings.Contains(got, "lacks") {
-		t.Errorf("all variants have run everything: %s", got)
-	}
-	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Variant == "sharded" })
-	if got := caveats(); !strings.Contains(got, `"alone" lacks sharded.`) || strings.Contains(got, `store" lacks`) {
-		t.Errorf("sharded has run only the store: %s", got)
-	}
-	if got := absentRivals(scorecard.New(r, []string{"sharded"})); got != "" {
-		t.Errorf("a variant with a violation is no rival: %s", got)
 	}
 }

@@ -29,7 +29,7 @@ func (d *drawing) sweep() (charts []*Chart) {
 			charts = append(charts, d.sweepSpeedups(w.Key, name, w.Key, "throughput ratio")...)
 		}
 	}
-	return charts
+	return append(charts, d.workCurve()...)
 }
 
 func (d *drawing) length() []*Chart {
@@ -64,7 +64,7 @@ func (d *drawing) sweepRates(key, name string) []*Chart {
 	})
 }
 
-// sweepSpeedups compares each variant with the best other design in one chart, and with the baseline in another.
+// sweepSpeedups compares each variant with the choice's best rival in one chart, and with the baseline in another.
 func (d *drawing) sweepSpeedups(key, name, by, subtitle string) []*Chart {
 	sweeps := d.sweepsOf(key)
 	if len(sweeps) == 0 {
@@ -81,7 +81,7 @@ func (d *drawing) sweepSpeedups(key, name, by, subtitle string) []*Chart {
 			if other == p.Variant && (!sweeps[0].OfVariant || p.Value == "") { // the rule at 1 stands for it
 				x.N = 0
 			}
-			return point{y: x.Median, lo: x.Lo, hi: x.Hi, hollow: x.Unreliable, note: "over " + other}, x.N
+			return speedupPoint(x)
 		})
 	}
 	baseline := sweeps[0].Baseline
@@ -97,12 +97,9 @@ func (d *drawing) sweepSpeedups(key, name, by, subtitle string) []*Chart {
 	if sweeps[0].OfVariant { // the best rival of the other designs would not follow the axis
 		return charts
 	}
-	rivals := chart("-rival", bestOther, func(p scorecard.Point) (scorecard.Speedup, string) {
+	rivals := chart("-rival", sweeps[0].Points[0].Rival, func(p scorecard.Point) (scorecard.Speedup, string) {
 		return p.OverRival, p.Rival
 	})
-	for _, c := range rivals {
-		c.caveat(oneDesign)
-	}
 	return append(rivals, charts...)
 }
 

@@ -73,7 +73,8 @@ func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) 
 			return drawing{}, nil
 		}
 		overview := f == r.Overview && (r.Scorecard == nil || level < noTooltips)
-		alternatives := overview || f == r.Slide || f == r.Curve || !folded && level == fullDetail
+		opens := f == r.opening.Lead || f == r.opening.Beside || f == r.Curve
+		alternatives := overview || opens || !folded && level == fullDetail
 		d, ok := drawn[f]
 		if !ok {
 			var err error
@@ -103,10 +104,11 @@ func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) 
 	var b bytes.Buffer
 	err = t.Execute(&b, struct {
 		*Report
+		opening
 		Style      template.CSS
 		Script     template.JS
 		ScriptHash string
-	}{r, template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
+	}{r, r.opening, template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
 	return b.Bytes(), err
 }
 

@@ -32,6 +32,13 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 		fmt.Fprintf(b, "\n- %s", escaped(t))
 	}
 	b.WriteString("\n")
+	for _, t := range r.Caveats {
+		fmt.Fprintf(b, "\n> %s\n", escaped(t))
+	}
+	if r.opening.Table != nil {
+		b.WriteString("\n")
+		writeTable(b, r.opening.Table)
+	}
 	if r.Curve != nil {
 		b.WriteString("\n")
 		writeFigure(b, r.Curve)
@@ -40,13 +47,12 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 	if r.Scorecard != nil {
 		b.WriteString("\n")
 		writeTable(b, r.Scorecard)
-	}
-	for _, t := range r.Caveats {
-		fmt.Fprintf(b, "\n> %s\n", escaped(t))
-	}
-	if r.Overview != nil && r.Scorecard == nil {
+	} else if r.Overview != nil {
 		b.WriteString("\n")
 		writeTable(b, r.Overview.Data())
+	}
+	for _, t := range r.opening.Limits {
+		fmt.Fprintf(b, "\n%s\n", escaped(t))
 	}
 	pieces := []piece{{text: b.String()}, {}} // the second is about what is left out
 	for _, s := range r.Sections {

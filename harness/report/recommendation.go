@@ -12,12 +12,6 @@ import (
 	"xidlab/internal/scorecard"
 )
 
-// mostSentences limits the recommendation. Further sentences become caveats.
-const mostSentences = 3
-
-// The curve over work is one more.
-const curveSentences = 1
-
 // recommend fills the first screen from the main run.
 func (m *model) recommend(r *Report, only []string) {
 	var sentences, caveats []string
@@ -28,8 +22,8 @@ func (m *model) recommend(r *Report, only []string) {
 	}
 	if len(m.runs) == 0 {
 		sentences = append(sentences, "No recommendation: these files compare no workloads; measure them with xbench run.")
-	} else if card := scorecard.New(m.runs[0], failed); card != nil {
-		sentences, caveats = card.Recommendation(), card.Caveats()
+	} else if card := scorecard.Ranking(m.runs[0], failed); card != nil {
+		sentences, caveats = card.Recommendation(), card.Warnings()
 		if others := slices.DeleteFunc(slices.Clone(failed), func(v string) bool { return card.Line(v) != nil }); len(others) > 0 {
 			caveats = append(caveats, exclusion(others))
 		}
@@ -37,31 +31,17 @@ func (m *model) recommend(r *Report, only []string) {
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return card.Line(v) != nil })
 	} else if s := summary.New(m.runs[0].Without(failed)); s == nil {
 		sentences = append(sentences, "No recommendation: no variant is left.")
-	} else {
-		answer := s.Recommendation()
-		if card := scorecard.Ranking(m.runs[0], failed); card != nil && len(s.Variants) > 1 && !s.Run.Partial {
-			answer = card.Recommendation()
-		}
-		sentences = append(sentences, answer...)
-		caveats = append(format.Unsaid(s.Caveats(), answer), scorecard.CheckNotes(s.Run.Checks)...)
+	} else { // a paced run, or one of an older release
+		sentences = append(sentences, s.Recommendation()...)
+		caveats = append(s.Caveats(), scorecard.CheckNotes(s.Run.Checks)...)
 		if len(s.Variants) == 1 && len(m.runs[0].Variants()) > 1 {
 			sentences = []string{sentences[0], "No comparison: only " + s.Baseline + " is left."}
 		}
 		r.Overview = m.overview(s.Run)
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return slices.Contains(s.Variants, v) })
 	}
-	caveats = slices.Concat(caveats, m.designs().Notes(unlabelled), m.otherObjections())
-	most := mostSentences
-	if len(m.runs) > 0 && len(m.runs[0].Work) > 0 {
-		most += curveSentences
-	}
-	for i, s := range slices.Concat(sentences, caveats) {
-		if i < min(len(sentences), most) {
-			r.Answer = append(r.Answer, literal(s))
-		} else {
-			r.Caveats = append(r.Caveats, literal(s))
-		}
-	}
+	r.Answer = literals(sentences)
+	r.Caveats = literals(slices.Concat(caveats, m.designs().Notes(unlabelled), m.otherObjections()))
 	if len(m.runs) > 1 {
 		main := m.runs[0]
 		r.Caveats = append(r.Caveats, literal("Based on the run of "+main.Started.UTC().Format(time.DateTime)+" UTC, the most complete of "+strconv.Itoa(len(m.runs))+" runs."))
@@ -76,6 +56,13 @@ func (m *model) recommend(r *Report, only []string) {
 		}
 		r.Caveats = append(r.Caveats, Text("Correctness"+who+" was not checked: run "+format.Code(historyCheck+m.with())+"."))
 	}
+}
+
+func literals(sentences []string) (texts []Text) {
+	for _, s := range sentences {
+		texts = append(texts, literal(s))
+	}
+	return texts
 }
 
 func exclusion(failed []string) string {

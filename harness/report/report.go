@@ -13,19 +13,21 @@ type Report struct {
 	Title    string
 	Subtitle string
 	Asked    Text    // states what the report compares
-	Answer   []Text  // the recommendation, one sentence each
-	Caveats  []Text  // limitations of the recommendation, one sentence each
+	Answer   []Text  // the recommendation, one paragraph each
+	Caveats  []Text  // warnings about the recommendation, one sentence each
 	Overview *Figure // the plot of all speed-ups; nil unless at least two variants were compared
-	// Scorecard and Slide are the table and the plot that open the report of a run with a scorecard.
-	// Overview is then also in a section. Either may be nil.
+	// Scorecard is the whole table of a run with a scorecard; Overview is then also in a section. Slide is the plot of
+	// the deciding speed-ups. Either may be nil.
 	Scorecard *Table
 	Slide     *Figure
-	// Curve is the scaling curve that follows the recommendation, or nil. Slide or Overview then follows the caveats.
+	// Curve is the scaling curve that follows the recommendation and its plots, or nil.
 	Curve    *Figure
 	Excluded []string // the variants that failed a correctness check
 	Sections []*Section
 	Variants []string          // in the order of the legend
 	Colours  map[string]string // the variants' colours, as CSS values
+
+	opening opening
 }
 
 // A Text is a string with Markdown markup for `code` and **emphasis**.

@@ -23,8 +23,8 @@ func TestCurveFollowsTheVerdict(t *testing.T) {
 	ends.Rows = slices.DeleteFunc(ends.Rows, func(row result.Row) bool { return row.Workload == "txn" })
 	saved := regexp.MustCompile(`data-file="([^"]*)\.svg"`)
 	for run, want := range map[*result.Run]string{
-		machine(1): "[scorecard]", machine(12): "[scaling scorecard]", machine(64): "[scaling scorecard]",
-		machine(192): "[scaling scorecard]", old: "[throughput-txn scorecard]", ends: "[scorecard]",
+		machine(1): "[scorecard]", machine(12): "[scorecard scaling]", machine(64): "[scorecard scaling]",
+		machine(192): "[scorecard scaling]", old: "[scorecard throughput-txn]", ends: "[scorecard]",
 	} {
 		r := of(t, run)
 		r.Sections = nil // they are slow to draw

@@ -107,14 +107,14 @@ func (m *model) correct() *Section {
 }
 
 // parameters shows the long reader and the sweeps of the main run, or is nil. The section on the store has the sweep
-// of the transaction length.
+// of the transaction length, and the first screen has the other two that are left out here.
 func (m *model) parameters() *Section {
 	if len(m.runs) == 0 {
 		return nil
 	}
 	var plots []Block
 	for _, f := range m.figuresOf(m.runs[0], "reader", "sweep") {
-		if f.Chart.Name != "sweep-ops" {
+		if !slices.Contains([]string{"sweep-ops", "sweep-work-mean", "reader-heap"}, f.Chart.Name) {
 			plots = append(plots, f)
 		}
 	}

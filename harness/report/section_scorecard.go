@@ -1,30 +1,84 @@
 package report
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 
 	"xidlab/internal/scorecard"
 )
 
-// openWith puts the scorecard of the main run and its plot at the top of r.
+// An opening is the part of a report that only a run with a ranking has.
+type opening struct {
+	Lead       *Figure // the main plot, or nil
+	Beside     *Figure // follows it, beside the table if there is room; or nil
+	Table      *Table  // the short one, or nil
+	Disclaimer Text    // stands for the notes of a missing table
+	Hollow     bool    // a bar is unreliable
+	Limits     []Text  // those that every run has
+}
+
+// openWith gives r the tables and the plots of the main run's verdict.
 func (m *model) openWith(card *scorecard.Card, r *Report) {
-	ratios, rest := card.Title() // the plot above has another base
-	t := &Table{Caption: "**" + literal(ratios) + "** " + literal(rest), Notes: []Text{literal(card.Legend())}}
-	t.column(card.Heads()[0])
-	t.figures(card.Heads()[1:]...)
-	marks := map[string]Mark{scorecard.Steady: Good, scorecard.Undecided: Doubtful, scorecard.Grows: Bad, scorecard.Stalls: Bad, scorecard.Violated: Bad}
-	for _, l := range card.Lines {
-		row := Row{Variant: l.Variant, Group: true, Cells: plain(code(l.Variant))}
-		for _, text := range card.Cells(l)[1:] {
+	run, o := m.runs[0].Without(r.Excluded), &r.opening
+	first := func(names ...string) *Figure {
+		for _, name := range names {
+			if plots := m.figuresOf(run, name); len(plots) > 0 {
+				return plots[0]
+			}
+		}
+		return nil
+	}
+	r.Overview, r.Slide, o.Limits = m.overview(run), first("scorecard"), literals(card.Limits())
+	o.Lead, o.Beside = r.Slide, first("sweep-work-mean")
+	if memory := first("reader-heap"); memory != nil {
+		o.Lead, o.Beside = memory, r.Slide
+	} else if key, _, _ := strings.Cut(run.About().Swept, ","); card.Swept() {
+		o.Lead = first("sweep-"+key+"-baseline", when(key == "ops", "length-baseline"))
+	}
+	if heads, rows := card.Table(); rows != nil {
+		var variants []string
+		for _, s := range card.Standings() {
+			variants, o.Hollow = append(variants, s.Variant), o.Hollow || s.Speedup.Unreliable
+		}
+		o.Table = variantTable(literal(cmp.Or(card.Scope(), "Nothing was measured.")), heads, variants, rows)
+		if text := card.Disclaimer(); text != "" {
+			o.Table.Notes = []Text{literal(text)}
+		}
+	} else {
+		o.Disclaimer = literal(card.Disclaimer())
+	}
+	if run.Scorecard {
+		var variants []string
+		var rows [][]string
+		for _, l := range card.Lines {
+			variants, rows = append(variants, l.Variant), append(rows, card.Cells(l))
+		}
+		ratios, rest := card.Title()
+		r.Scorecard = variantTable("**"+literal(ratios)+"** "+literal(rest), card.Heads(), variants, rows)
+		r.Scorecard.Notes = []Text{literal(card.Legend())}
+	}
+}
+
+// variantTable returns a table with a row for each variant.
+func variantTable(caption Text, heads, variants []string, rows [][]string) *Table {
+	t := &Table{Caption: caption}
+	t.column(heads[0])
+	for _, head := range heads[1:] {
+		t.figures(string(literal(head)))
+	}
+	marks := map[string]Mark{
+		scorecard.Passed: Good, scorecard.Steady: Good, scorecard.Undecided: Doubtful,
+		scorecard.Grows: Bad, scorecard.Stalls: Bad, scorecard.Violated: Bad,
+	}
+	for i, cells := range rows {
+		row := Row{Variant: variants[i], Group: true, Cells: plain(code(cells[0]))}
+		for _, text := range cells[1:] {
 			row.Cells = append(row.Cells, Cell{literal(text), marks[text]})
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	run := m.runs[0].Without(r.Excluded)
-	r.Scorecard, r.Overview = t, m.overview(run)
-	if plots := m.figuresOf(run, "scorecard"); len(plots) > 0 {
-		r.Slide = plots[0]
-	}
+	return t
 }
 
 func (m *model) endurance() *Section {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xidlab/harness/result"
+	"xidlab/internal/scorecard"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -20,10 +21,10 @@ func TestOpensWithScorecard(t *testing.T) {
 		t.Fatal(err)
 	}
 	shown := regexp.MustCompile(`<p class="method" hidden>.*`).ReplaceAllString(html.String(), "")
-	if n := strings.Count(shown, "(SomeDB)"); n != 1 || strings.Contains(shown, hostile) || strings.Contains(shown, "was not checked") {
+	if n := strings.Count(shown, "(SomeDB)"); n != 2 || strings.Contains(shown, hostile) || strings.Contains(shown, "was not checked") {
 		t.Errorf("the caveat about the model appears %d times, a name is not escaped, or the check is missing", n)
 	}
-	for _, next := range []string{"Choose epoch", "1.20× the throughput of sharded in the store", "scorecard.svg", "4.00±0%", "Live heap over time", "Throughput over time", "Horizon lag over time", "store.svg", "length-rival.svg", "overview.svg", "(short check)"} {
+	for _, next := range []string{"Choose epoch", "2.62× the throughput of rwmutex", "scorecard.svg", "sharded (model)", "2.62±0%", "is a model", `<details class="more"`, "4.00±0%", "Live heap over time", "Throughput over time", "Horizon lag over time", "store.svg", "length-rival.svg", "overview.svg", "(short check)"} {
 		var found bool
 		if _, shown, found = strings.Cut(shown, next); !found {
 			t.Fatalf("%q is missing or out of order", next)
@@ -55,19 +56,43 @@ func TestFindingsOfOlderRuns(t *testing.T) {
 	}
 }
 
-func TestCurveDisplacesNoParagraph(t *testing.T) {
-	run := scorecardtest.Run(scorecardtest.Three()...)
-	run.Designs = result.Designs{{Variant: "sharded", SessionsOnly: true}}
-	run.RanksByStore = true
-	without := of(t, run).Answer
-	for _, work := range []string{"0", "20us"} {
-		for _, row := range run.Store {
-			row.Params = append(slices.Clone(row.Params), result.Param{Key: "work", Value: work})
-			run.Work = append(run.Work, row)
+func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
+	// with gives each case of the store the values of a parameter. With named, these are the user's workloads.
+	with := func(named bool, key string, values ...string) *result.Run {
+		run := scorecardtest.Run(scorecardtest.Three()...)
+		run.RanksByStore = true
+		for _, value := range values {
+			for _, row := range run.Store {
+				row.Params = append(slices.Clone(row.Params), result.Param{Key: key, Value: value})
+				if key == "hold" {
+					row.Metrics = []result.Metric{{Name: scorecard.HeapGrowth, Value: 9}, {Name: "retained-versions"}}
+				}
+				run.Work = append(run.Work, row)
+			}
 		}
+		if named {
+			run.Rows, run.Stages = run.Work, result.Stages{RanksByStore: true, Facts: &result.RunFacts{Named: true}}
+			run.Facts.Swept = when(len(values) > 1, key)
+		}
+		return run
 	}
-	with := of(t, run).Answer
-	if len(with) != 4 || !strings.Contains(with[1].Plain(), "At work=20us") || with[3] != without[2] {
-		t.Errorf("the answer is %q, and was %q", with, without)
+	saved := regexp.MustCompile(`data-file="([^"]*)\.svg"`)
+	for run, want := range map[*result.Run]string{
+		with(false, "work", "0", "20us"): "scorecard sweep-work-mean", with(true, "work", "20us"): "scorecard",
+		with(true, "work", "0", "20us"): "sweep-work-baseline", with(true, "ops", "2", "8"): "length-baseline",
+		with(true, "hold", "1s"): "reader-heap scorecard",
+	} {
+		r, page := of(t, run), new(strings.Builder)
+		if r.Sections = nil; WriteHTML(page, r) != nil {
+			t.Fatal("no page")
+		}
+		first, rest, _ := strings.Cut(page.String(), `<details class="more"`)
+		var plots []string
+		for _, m := range saved.FindAllStringSubmatch(first, -1) {
+			plots = append(plots, m[1])
+		}
+		if strings.Join(plots, " ") != want || !strings.Contains(rest, `id="show-epoch"`) {
+			t.Errorf("the first screen has %q, want %s and the controls below", plots, want)
+		}
 	}
 }

@@ -98,7 +98,7 @@ func unit(name string) string {
 func (r *Run) benchRows() []*Row {
 	rank := func(row *Row) int {
 		switch row.Variant {
-		case Baseline:
+		case r.baseline():
 			return 0
 		case Reference:
 			return 2

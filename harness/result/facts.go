@@ -3,6 +3,7 @@ package result
 import (
 	"cmp"
 	"math/bits"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -63,11 +64,23 @@ type RunFacts struct {
 	Thinned bool `json:"thinned,omitempty"`
 	// OwnThreads is set if the user has given the thread counts.
 	OwnThreads bool `json:"own_threads,omitempty"`
+	// OwnVariants is set if the user has selected the variants.
+	OwnVariants bool `json:"own_variants,omitempty"`
+	// Baseline is the variant that the user has named as the base of all speed-ups, or "".
+	Baseline string `json:"baseline,omitempty"`
 }
 
 // Procs returns GOMAXPROCS during the measurements. A CPU quota or a choice of CPUs makes it less than that of [Env],
 // which is part of the machine's fingerprint.
 func (r *Run) Procs() int { return cmp.Or(r.About().Procs, r.Env.GOMAXPROCS) }
+
+// baseline returns the variant that the user has named as the baseline, or else [Baseline].
+func (r *Run) baseline() string {
+	if r.Facts == nil {
+		return Baseline
+	}
+	return cmp.Or(r.Facts.Baseline, Baseline)
+}
 
 // Releases up to 0.5.0 recorded no facts, and a run that is built in Go may have none. The three methods below
 // derive them. No other code may guess a fact from a name or a message. The names and defaults here are those of
@@ -128,10 +141,16 @@ func (r *Run) AboutVariant(variant string) DesignFacts {
 
 // About returns the recorded facts of the run, or else derives them.
 func (r *Run) About() RunFacts {
+	selected := slices.ContainsFunc(r.Command, func(arg string) bool {
+		name, _, _ := strings.Cut(arg, "=")
+		return name == "-variant" || name == "--variant"
+	})
 	if r.Facts != nil {
-		return *r.Facts
+		f := *r.Facts
+		f.OwnVariants = f.OwnVariants || selected // 0.6.0 did not record it
+		return f
 	}
-	f := RunFacts{Builds: []string{r.Xbench}, Reduces: len(r.Rows) == 0}
+	f := RunFacts{Builds: []string{r.Xbench}, Reduces: len(r.Rows) == 0, OwnVariants: selected}
 	for i, arg := range r.Command {
 		switch name, value, inline := strings.Cut(arg, "="); name {
 		case "-pace", "--pace":

@@ -14,7 +14,7 @@ const Schema = 1
 
 // Names of variants and workloads with a special role.
 const (
-	// Baseline is the variant that the others are compared with.
+	// Baseline is the variant that the others are compared with, unless [RunFacts.Baseline] names another.
 	Baseline = "rwmutex"
 
 	// Reference is the variant name of the reference rows, which measure the machine itself instead of

@@ -39,6 +39,23 @@ type Stages struct {
 	Concluded bool `json:"concluded,omitempty"`
 
 	Facts *RunFacts `json:"facts,omitempty"`
+	// Choices has the rankings of a concluded run, so that it keeps its verdict under later rules. The first is the
+	// one among all variants. Releases up to 0.6.0 recorded none.
+	Choices []Choice `json:"choices,omitempty"`
+}
+
+// A Choice is the result of ranking some variants of a run.
+type Choice struct {
+	At    string   `json:"at,omitempty"` // the value of a parameter, such as "work=20us"; "" for the whole run
+	Among []string `json:"among"`        // the variants that competed
+	Basis []string `json:"basis"`        // the settings whose mean decided: alone, trace, sessions or store
+	// Outcome is "decided", "all-tie" or "few-samples". With the last, Chosen only has the leaders.
+	Outcome string   `json:"outcome"`
+	Ranked  []string `json:"ranked"` // the variants of the deciding samples, the fastest first
+	Tied    []string `json:"tied"`   // those that have not lost to the fastest
+	Chosen  []string `json:"chosen"` // those of Tied that are recommended
+	Rounds  int      `json:"rounds"` // of samples
+	Needed  int      `json:"needed"` // rounds for a decision
 }
 
 // A Stage takes samples on the store. Its cases are in fields of [Stages].

@@ -78,13 +78,13 @@ func (r *Run) yardstick(row *Row) (ref *Row) {
 }
 
 // BaselineOf returns the [Baseline] row that differs from row only in the variant, or nil if no such
-// row has samples.
+// row has samples. [RunFacts.Baseline] can name another variant.
 func (r *Run) BaselineOf(row *Row) *Row {
 	want := *row
-	want.Variant = Baseline
+	want.Variant = r.baseline()
 	name := want.Name()
 	for i := range r.Rows {
-		if c := &r.Rows[i]; c.Variant == Baseline && c.Threads == row.Threads && c.Pinned == row.Pinned && len(c.Params) == len(row.Params) &&
+		if c := &r.Rows[i]; c.Variant == want.Variant && c.Threads == row.Threads && c.Pinned == row.Pinned && len(c.Params) == len(row.Params) &&
 			len(c.Slices) > 0 && c.Name() == name {
 			return c
 		}

@@ -104,7 +104,7 @@ func (r *Run) table(rows []*Row) string {
 	)
 	if !reference {
 		columns = append(columns,
-			column{"÷" + Baseline, "r", func(_ *Row, f Figures) string {
+			column{"÷" + r.baseline(), "r", func(_ *Row, f Figures) string {
 				return format.OrDash(f.Ratio.Median, 3)
 			}},
 			column{"allocs/op", "r", func(row *Row, _ Figures) string {

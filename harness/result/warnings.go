@@ -31,7 +31,7 @@ func Warnings(r *Run) (warnings []string) {
 		if !math.IsNaN(f.Lag) {
 			lags, fewest = append(lags, f.Lag), min(fewest, f.NsPerOp.N)
 		}
-		if row.Variant != Baseline && !math.IsNaN(f.RatioLag) {
+		if row.Variant != r.baseline() && !math.IsNaN(f.RatioLag) {
 			ratioLags = append(ratioLags, f.RatioLag)
 		}
 	}
@@ -43,7 +43,7 @@ func Warnings(r *Run) (warnings []string) {
 		lag := stats.Summarize(lags).Median
 		line := fmt.Sprintf("Lag-1 autocorrelation of a case's samples, median over cases: %s for ns/op", signed(lag))
 		if len(ratioLags) > 0 {
-			line += fmt.Sprintf(", %s for ÷%s", signed(stats.Summarize(ratioLags).Median), Baseline)
+			line += fmt.Sprintf(", %s for ÷%s", signed(stats.Summarize(ratioLags).Median), r.baseline())
 		}
 		// The median of many rows scatters less than one row does.
 		if doubt := 2 / math.Sqrt(float64(fewest)*float64(len(lags))); lag > max(doubt, 0.1) {

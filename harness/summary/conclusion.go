@@ -153,32 +153,10 @@ func (s *Summary) exception(winners []string) []string {
 	return []string{fmt.Sprintf("The largest of %d significant exceptions: %s.", lost, example)}
 }
 
-// conflicted names the cases of a store in which most transactions abort.
-func (s *Summary) conflicted() []string {
-	var cases []string
-	for _, p := range s.Panels {
-		for _, c := range p.Cases {
-			if slices.ContainsFunc(c.Cells, func(cell Cell) bool {
-				if cell.Row == nil {
-					return false
-				}
-				percent, _ := cell.Row.Metric("write-conflicts-percent")
-				return percent > 50
-			}) {
-				cases = append(cases, c.Workload+" with "+format.Plural(p.Threads, "thread"))
-			}
-		}
-	}
-	if len(cases) == 0 {
-		return nil
-	}
-	return []string{"Only commits count, and most transactions end in a write conflict on " + format.First(cases, 2) + "."}
-}
-
 // Caveats returns the limitations of the figures, one short sentence of plain text each.
 func (s *Summary) Caveats() (caveats []string) {
-	caveats = slices.Concat(s.Run.Designs.Notes(s.Variants), s.Run.Caveats, s.skipped(), s.conflicted())
-	if missing := rank.MissingFeatures(s.Run, s.Variants); missing != "" {
+	caveats = slices.Concat(s.Run.Designs.Notes(s.Variants), s.Run.Caveats, s.skipped(), rank.Conflicts(s.Run))
+	if missing := rank.MissingFeatures(s.Run, s.Variants, false); missing != "" {
 		caveats = append(caveats, missing)
 	}
 	if slices.ContainsFunc(s.Run.Headline(), func(row *result.Row) bool { return rank.Unequal(s.Run, row) }) {

@@ -20,7 +20,7 @@ import (
 type Summary struct {
 	Run      *result.Run
 	Mode     string   // the headline mode, as [result.Row.Mode] describes it
-	Baseline string   // [result.Baseline] if it was measured, else the first variant
+	Baseline string   // the first measured one of [result.RunFacts.Baseline], [result.Baseline] and all variants
 	Variants []string // the variants in the order of the run, including the baseline
 	Panels   []Panel  // one for the lowest and one for the highest thread count, and for each value of the parameter workers
 }

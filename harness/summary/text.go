@@ -20,17 +20,29 @@ const (
 // Text returns the summary for a terminal, with the given recommendation. Workloads
 // that do not fit into MaxLines are counted instead of listed.
 func (s *Summary) Text(recommendation []string) string {
-	shown, limit := MaxLines, MaxLines
+	text, limit := "\n", MaxLines
 	if len(s.skipped()) > 0 { // listing these must not displace results
 		limit += strings.Count(format.Paragraph("", 2, strings.Join(s.skipped(), " ")), "\n") + 1
 	}
-	for shown > 0 && strings.Count(s.text(shown, recommendation), "\n") > limit {
-		shown--
+	for _, sentence := range recommendation {
+		text += format.Paragraph("", 2, format.Line(sentence))
 	}
-	return s.text(shown, recommendation)
+	text += format.Paragraph("Limits: ", 2, format.Line(strings.Join(format.Unsaid(s.Caveats(), recommendation), " ")))
+	return s.matrixWithin(limit-strings.Count(text, "\n")) + text
 }
 
-func (s *Summary) text(shown int, recommendation []string) string {
+// Matrix returns only the table of [Summary.Text], with its title and legend.
+func (s *Summary) Matrix() string { return s.matrixWithin(MaxLines) }
+
+func (s *Summary) matrixWithin(lines int) string {
+	shown := MaxLines
+	for shown > 0 && strings.Count(s.matrix(shown), "\n") > lines {
+		shown--
+	}
+	return s.matrix(shown)
+}
+
+func (s *Summary) matrix(shown int) string {
 	table := s.table(shown, false)
 	if slices.ContainsFunc(strings.Split(table, "\n"), func(line string) bool { return format.Width(line) > maxWidth }) {
 		table = s.table(shown, true)
@@ -43,12 +55,7 @@ func (s *Summary) text(shown int, recommendation []string) string {
 	if len(s.Variants) == 1 {
 		title, legend = fmt.Sprintf("Throughput (%s): median ± 95 %% interval", s.Mode), "? unreliable"
 	}
-	text := format.Line(title) + "\n\n" + table + legend + "\n\n"
-	for _, sentence := range recommendation {
-		text += format.Paragraph("", 2, format.Line(sentence))
-	}
-	caveats := format.Unsaid(s.Caveats(), recommendation)
-	return text + format.Paragraph("Limits: ", 2, format.Line(strings.Join(caveats, " ")))
+	return format.Line(title) + "\n\n" + table + legend + "\n"
 }
 
 // table lists at most shown workloads of each panel.

@@ -10,7 +10,7 @@ import (
 
 // A Matrix holds the cases of a run's headline mode.
 type Matrix struct {
-	Baseline string // [result.Baseline] if it was measured, else the first variant
+	Baseline string // the first measured one of [result.RunFacts.Baseline], [result.Baseline] and all variants
 	Threads  []int  // the thread counts, ascending
 	cases    []Case
 }
@@ -38,10 +38,12 @@ func New(r *result.Run) *Matrix {
 		return nil
 	}
 	m := &Matrix{Baseline: rows[0].Variant}
-	for _, row := range rows {
-		if row.Variant == result.Baseline {
-			m.Baseline = row.Variant
+	for _, name := range []string{result.Baseline, r.About().Baseline} {
+		if slices.ContainsFunc(rows, func(row *result.Row) bool { return row.Variant == name }) {
+			m.Baseline = name
 		}
+	}
+	for _, row := range rows {
 		i := slices.IndexFunc(m.cases, func(c Case) bool { return c.Row.Threads == row.Threads && c.Row.FullName() == row.FullName() })
 		if i < 0 {
 			i, m.cases = len(m.cases), append(m.cases, Case{Row: row, Entries: map[string]Entry{}})

@@ -1,6 +1,7 @@
 package rank
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -12,7 +13,8 @@ import (
 const UnequalWork = "session-horizon compares unequal work: a manager with only sessions may ignore active xids."
 
 // MissingFeatures returns sentences that say what the variants cannot do, or "". Variants that lack the same share one.
-func MissingFeatures(r *result.Run, variants []string) string {
+// With brief, a long list has only its last two features, which matter most to a database.
+func MissingFeatures(r *result.Run, variants []string, brief bool) string {
 	var ends []string
 	who := map[string][]string{}
 	for _, v := range variants {
@@ -23,6 +25,9 @@ func MissingFeatures(r *result.Run, variants []string) string {
 			}
 		}
 		end := " cannot do " + format.List(lacks, "or") + "."
+		if more := len(lacks) - 2; brief && more > 1 {
+			end = fmt.Sprintf(" lack %s and %d more features.", strings.Join(lacks[more:], ", "), more)
+		}
 		if facts.Adapted {
 			end = " ran only through sessions, so this run shows nothing about further features."
 		}
@@ -31,7 +36,32 @@ func MissingFeatures(r *result.Run, variants []string) string {
 		}
 	}
 	for i, end := range ends {
+		if rest, ok := strings.CutPrefix(end, " lack "); ok && len(who[end]) == 1 {
+			ends[i] = format.Line(who[end][0]) + " lacks " + rest
+			continue
+		}
 		ends[i] = format.Line(format.List(who[end], "and")) + end
 	}
 	return strings.Join(ends, " ")
+}
+
+// Conflicts returns a sentence with the cases of a store in which most transactions abort, if there are any.
+func Conflicts(r *result.Run) []string {
+	m := New(r)
+	if m == nil {
+		return nil
+	}
+	var names []string
+	for _, c := range m.Cases(m.Ends()...) {
+		for _, e := range c.Entries {
+			if percent, _ := e.Row.Metric("write-conflicts-percent"); percent > 50 {
+				names = append(names, c.Row.FullName()+" with "+format.Plural(c.Row.Threads, "thread"))
+				break
+			}
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"Only commits count, and most transactions end in a write conflict on " + format.First(names, 2) + "."}
 }

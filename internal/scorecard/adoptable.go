@@ -20,7 +20,7 @@ func (l *Line) isUsersEngine() bool { return l.Timestamps && l.Adapted }
 
 // adoptable returns the card with the choice that the user can adopt.
 func (c *Card) adoptable() *Card {
-	if !slices.ContainsFunc(c.Lines, (*Line).isUsersEngine) {
+	if c.condition != "" || !slices.ContainsFunc(c.Lines, (*Line).isUsersEngine) {
 		return c
 	}
 	ch := c.choose(only(c.Lines, (*Line).hasTimestamps))
@@ -47,12 +47,11 @@ func (c *Card) otherClass() string {
 		return ""
 	}
 	if c.condition == "" {
-		text, best := leader.Variant+" needs xids in the rows.", c.choose(class).leader()
-		if ratio := c.against(best, leader); ratio != "" {
-			return fmt.Sprintf("%s If yours have only commit timestamps, choose %s, which has %s.",
-				text, best.Variant, ratio)
+		text, best := leader.Variant+" needs xids in the rows", c.choose(class).leader()
+		if best != nil && best.hasFigure() {
+			text += "; without them, choose " + best.Variant
 		}
-		return text
+		return text + "."
 	}
 	best, features := c.bestWithXids(), ""
 	if best != nil && best.hasAllFeatures() && !leader.Adapted { // a user's engine may do more than its adapter

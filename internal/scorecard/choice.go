@@ -14,7 +14,6 @@ import (
 type choice struct {
 	outcome outcome
 	basis   []Setting // the ranking is by the geometric mean of these
-	quoted  []Setting // the recommendation's ratio is that in the mean of these
 	ranked  []*Line   // the candidates, the fastest first
 	tied    []*Line   // those that have not lost to the fastest
 	chosen  []*Line   // those of tied that are recommended
@@ -43,16 +42,15 @@ func (ch choice) leader() *Line {
 	return ch.chosen[0]
 }
 
-// rival returns the fastest candidate of another design than the leader's, or else the fastest other candidate.
-func (c *Card) rival() *Line {
-	ch := c.choice
-	leader := ch.leader()
-	others := only(ch.ranked, func(l *Line) bool { return !l.sameDesign(leader) })
-	if len(others) == 0 {
-		others = only(ch.ranked, func(l *Line) bool { return l != leader })
+// challenger returns the variant that the headline compares with the baseline, or nil. It is the leader, unless that
+// is the baseline.
+func (c *Card) challenger() *Line {
+	for _, l := range slices.Concat(c.choice.chosen, c.unfolded(c.choice.ranked)) {
+		if l.Variant != c.Baseline {
+			return l
+		}
 	}
-	lead := func(l *Line) float64 { return c.lead(leader, l, ch.quoted).Median }
-	return slices.MinFunc(others, func(a, b *Line) int { return cmp.Compare(lead(a), lead(b)) })
+	return nil
 }
 
 // Objection says why the variant is not recommended, such as "grows by 16 bytes per
@@ -125,7 +123,7 @@ func Confidence(candidates int) float64 {
 	return 1 - 2*(1-stats.DefaultConfidence)/float64(max(candidates-1, 2))
 }
 
-func (c *Card) choose(lines []*Line) choice {
+func (c *Card) byRule(lines []*Line) choice {
 	candidates, basis := c.candidates(lines)
 	switch {
 	case c.run.Partial:
@@ -139,16 +137,16 @@ func (c *Card) choose(lines []*Line) choice {
 	case len(basis) == 0:
 		return choice{outcome: nothingShared}
 	}
-	all, beats, quoted := len(candidates), rank.Series.Outruns, basis
+	all, beats := len(candidates), rank.Series.Outruns
 	if !c.byMargin(basis) {
-		beats, quoted = rank.Series.Beats, basis[len(basis)-1:] // the setting that is closest to a database
+		beats = rank.Series.Beats
 	}
 	rates := func(l *Line) rank.Series { return l.mean(basis) }
 	if finalists := only(candidates, (*Line).InFinal); len(finalists) > 1 && c.byStore(basis) {
 		candidates, rates = finalists, func(l *Line) rank.Series { return l.final }
 	}
 	confidence := Confidence(len(candidates))
-	ch := choice{basis: basis, quoted: quoted, ranked: c.fastestFirst(candidates, basis), rounds: math.MaxInt}
+	ch := choice{basis: basis, ranked: c.fastestFirst(candidates, basis), rounds: math.MaxInt}
 	for _, l := range candidates {
 		ch.rounds = min(ch.rounds, len(rates(l)))
 	}

@@ -92,29 +92,30 @@ func says(t *testing.T, text, parts string) {
 func TestClauses(t *testing.T) {
 	for clause, c := range map[string]struct{ speeds, want string }{
 		"a clear lead wins": {"epoch=2 hekaton=2.12",
-			"Choose hekaton: it is the fastest|1.06× the throughput of epoch"},
+			"Choose hekaton: it has 2.12× the throughput of rwmutex|!tie"},
 		"a lead of 4 % is a tie": {"epoch=2 sharded=2.08",
-			"Choose sharded or epoch: they tie|no lead is clearly above 5 %"},
+			"Choose sharded or epoch: sharded has 2.08×|epoch and sharded tie."},
 		"the whole interval must lead": {"epoch=2 hekaton=2.06,2.12,2.22",
-			"Choose epoch: it has 0.94×|and more features"},
-		"all may tie": {"epoch=1.01", "No winner: all variants tie"},
+			"Choose epoch: it has 2.00×|epoch and hekaton tie. hekaton lacks"},
+		"all may tie": {"epoch=1.01", "No winner: epoch has 1.01×|rwmutex and epoch tie."},
 		"features need a close speed": {"epoch=2 hekaton=2,2.24,2.24",
 			"Choose hekaton or epoch|If you need one of these, choose epoch."},
 		"a wide interval is imprecise": {"epoch=2 sharded=2,2,2.4", "too imprecise"},
-		"a narrow interval is precise": {"epoch=2 sharded=2,2,2.28", "!too imprecise|interval is"},
+		"a narrow interval is precise": {"epoch=2 sharded=2,2,2.28", "!too imprecise|epoch and sharded tie."},
 		"a family's default stands for it": {"epoch=2 epoch-tsc=2.08",
-			"Choose epoch: it has 2.00× the throughput of rwmutex|!more features"},
+			"Choose epoch: it has 2.00× the throughput of rwmutex|!tie"},
 		"a faster relative wins": {"epoch=2 epoch-tsc=2.2",
 			"Choose epoch-tsc: |2.20× the throughput of rwmutex"},
 		"a distant default displaces none": {"epoch=2 epoch-tsc=2,2.24,2.24", "Choose epoch-tsc or epoch"},
 		"a name makes no family": {"epoch=2 epoch-mine=2.08",
-			"Choose epoch-mine or epoch|1.04× the throughput of epoch"},
-		"the rival is the best other": {"sharded=1.5 epoch=3 readview=1.2", "2.00× the throughput of sharded"},
+			"Choose epoch-mine or epoch: epoch-mine has 2.08×"},
+		"the baseline may win": {"sharded=0.5 epoch=0.8", "Choose rwmutex: epoch has 0.80× the throughput of rwmutex"},
 		"features come from the facts": {"basic=2 hekaton=3",
 			"basic cannot do pins or recovery.|If you need one of these, choose rwmutex."},
 		"a winner's missing features": {"basic=3 epoch=2",
 			"Choose basic: |If you need one of these, choose epoch."},
-		"a full choice needs no other": {"epoch=3 hekaton=2", "hekaton cannot do Status, savepoints|!If you need"},
+		"a full choice needs no other": {"epoch=3 hekaton=2",
+			"hekaton lacks recovery, serializable transactions and 5 more features.|!If you need"},
 		"an engine may have any feature": {"epoch=2 engine=2",
 			"Choose epoch or engine|engine ran only through sessions|!cannot do|!more features"},
 		"an engine is sent to no other": {"epoch=2 engine=3 hekaton=2",
@@ -138,13 +139,13 @@ func TestClauses(t *testing.T) {
 func TestTheUsersWorkloadsDecide(t *testing.T) {
 	for name, c := range map[string]struct{ rows, want string }{
 		"the highest thread count": {"a 1 rwmutex=9 epoch=1; a 2 rwmutex=1 epoch=2",
-			"Choose epoch: it is the fastest on a at 2 threads, with 2.00×|!worst case|!leaves out"},
+			"Choose epoch: it has 2.00× the throughput of rwmutex on a at 2 threads.|!At worst|!leaves out"},
 		"each number of workers": {"mix/workers=8 8 rwmutex=1 epoch=1; mix/reads=9 2 rwmutex=1 epoch=4",
-			"on mix/workers=8 and mix/reads=9 at 8 and 2 threads, with 2.00×|" +
-				"the worst case of epoch is mix/workers=8 on 8 workers"},
+			"2.00× the throughput of rwmutex on mix/workers=8 and mix/reads=9 at 8 and 2 threads|" +
+				"At worst, epoch has 1.00× the throughput of rwmutex (mix/workers=8 on 8 workers)."},
 		"equal weights": {"a 2 rwmutex=1 epoch=4; b 2 rwmutex=1 epoch=4; log 2 rwmutex=8 epoch=1",
-			"Choose epoch: it is the fastest in the mean of 3 workloads at 2 threads, with 1.26×|" +
-				"The worst case of epoch is log, with 0.12×"},
+			"Choose epoch: it has 1.26× the throughput of rwmutex in the mean of 3 workloads at 2 threads.|" +
+				"At worst, epoch has 0.12× the throughput of rwmutex (log)."},
 		"a family counts once": {"a/n=1 2 rwmutex=1 epoch=2; a/n=2 2 rwmutex=1 epoch=2; b 2 rwmutex=3 epoch=1",
 			"Choose rwmutex"},
 		"the store comes first": {"a 2 rwmutex=9 epoch=1; mix 2 rwmutex=1 epoch=2 hekaton=3",
@@ -170,9 +171,9 @@ func TestTheUsersMixReplacesTheStoreStage(t *testing.T) {
 
 func TestTheWorstCaseCoversTheTable(t *testing.T) {
 	for trace, want := range map[string]string{
-		"1": "In the store, the worst case of epoch is mix on 256 workers, with 0.98× the throughput of sharded. " +
-			"It has 0.50× the throughput of sharded on the trace.",
-		"2": "with 0.98× the throughput of sharded.|!on the trace",
+		"1":   "At worst, epoch has 0.98× the throughput of sharded (mix on 256 workers), and 0.50× on the trace.",
+		"0.5": "(mix on 256 workers), and 0.25× on the trace.",
+		"2":   "0.98× the throughput of sharded (mix on 256 workers).|!on the trace",
 	} {
 		r := namedRun("log 2 rwmutex=1 sharded=2 epoch=" + trace)
 		r.Scorecard, r.Facts.Named = true, false
@@ -187,14 +188,14 @@ func TestRatiosFollowTheTable(t *testing.T) {
 	for _, text := range []string{"a" + speeds, "mix" + speeds, "a" + speeds + "; log" + speeds} {
 		r := namedRun(text)
 		for _, r.Scorecard = range []bool{false, true} {
-			says(t, answer(r), "epoch has 2.00× the throughput of sharded|!1.00×")
+			says(t, answer(r), "Choose epoch or sharded: epoch has 4.00×|!1.00×")
 		}
 	}
 	r := namedRun("a 2 rwmutex=1") // the column of the store stage follows the ratios between the variants
 	r.Scorecard, r.Store = true, rows("mix"+speeds)
-	says(t, flatText(r), "1.00× the throughput of|!2.00×")
+	says(t, flatText(r), "epoch 4.00±|sharded 4.00±|!2.00±")
 	// The table puts epoch ahead, although hekaton is faster in most rounds.
-	says(t, answer(namedRun("short 2 rwmutex=0.5 hekaton=2,3,9 epoch=1,4,7")), "Choose epoch: it has 1.33×")
+	says(t, answer(namedRun("short 2 rwmutex=0.5 hekaton=2,3,9 epoch=1,4,7")), "Choose epoch: it has 8.00×")
 	says(t, answer(namedRun("short 2 rwmutex=0.5 hekaton=1,4,7 epoch=2,3,9")), "Choose hekaton or epoch")
 }
 
@@ -242,7 +243,7 @@ func TestATraceCountsInItsReducedForm(t *testing.T) {
 	for i := range r.Rows[2:] {
 		r.Rows[2+i].Facts = result.RowFacts{Kind: result.KindTrace, Reduces: "log"}
 	}
-	says(t, answer(r), "on small at 2 threads, with 2.00×|!leaves out")
+	says(t, answer(r), "2.00× the throughput of rwmutex on small at 2 threads|!leaves out")
 }
 
 func TestAVariantWithoutFiguresIsNoCandidate(t *testing.T) {
@@ -257,5 +258,5 @@ func TestEveryVariantHasALineWithoutACheck(t *testing.T) {
 	r.Skipped = []result.Skip{{Variant: "basic", Workload: "a", Lacks: "core.Retainer"}}
 	says(t, flatText(r), "Choose hekaton|basic lacks Retainer")
 	r.Rows = nil
-	says(t, flatText(r), "SPEED-UP over rwmutex| 4.00±0%")
+	says(t, flatText(r), "speed-up over rwmutex| 4.00±0%")
 }

@@ -46,7 +46,8 @@ func contest(changed speeds, noise float64, seed uint64) *result.Run {
 }
 
 func flatText(r *result.Run, failed ...string) string {
-	return strings.Join(strings.Fields(New(r, failed).Text(true)), " ")
+	c := Ranking(r, failed)
+	return strings.Join(strings.Fields(c.Text()+c.Details()), " ")
 }
 
 func TestStoreDecides(t *testing.T) {
@@ -55,16 +56,17 @@ func TestStoreDecides(t *testing.T) {
 		finalists, opening, second string
 	}{
 		{nil, "[rwmutex epoch osic hekaton]",
-			"Choose epoch: it has 0.97× the throughput of hekaton in the store, and more features.",
+			"Choose epoch: it has 1.94× the throughput of rwmutex when a transaction takes ",
 			"epoch, osic and hekaton tie"},
 		{speeds{"hekaton": 3.96}, "[rwmutex epoch osic hekaton]",
-			"Choose hekaton: it is the fastest in the store, with 2.00× the throughput of osic.",
+			"Choose hekaton: it has 3.96× the throughput of rwmutex ",
 			"If you need one of these, choose epoch."},
-		{speeds{"epoch-tsc": 3}, "[rwmutex epoch-tsc hekaton]", "Choose epoch-tsc: it is the fastest", "1.50 to 1.50"},
+		{speeds{"epoch-tsc": 3}, "[rwmutex epoch-tsc hekaton]", "Choose epoch-tsc: it has 3.00×", "epoch-tsc 3.00±0%"},
 		{speeds{"epoch-tsc": 4, "epoch": 3}, "[rwmutex epoch epoch-tsc hekaton]",
 			"Choose epoch-tsc: ", "2.00× the throughput of hekaton"},
 		{speeds{"epoch-tsc": 2}, "[rwmutex epoch osic hekaton]", "Choose epoch: ", "tpc-b on 2 workers"},
-		{speeds{"sharded": 1.96}, "[rwmutex sharded epoch osic hekaton]", "Choose sharded or epoch: they tie", "0.98×"},
+		{speeds{"sharded": 1.96}, "[rwmutex sharded epoch osic hekaton]", "Choose sharded or epoch: sharded has 1.96×",
+			"sharded, epoch, osic and hekaton tie."},
 	} {
 		r := contest(c.speeds, 0, 0)
 		text, finalists := flatText(r), fmt.Sprint(Finalists(r))
@@ -87,7 +89,7 @@ func TestStoredRunKeepsItsVerdict(t *testing.T) {
 func TestFinalReplacesItsSelection(t *testing.T) {
 	r := contest(nil, 0, 0)
 	r.Store = contest(speeds{"hekaton": 3}, 0, 0).Store
-	if text := flatText(r); !strings.HasPrefix(text, "Choose epoch: it has 0.97× ") || strings.Contains(text, "3.00") {
+	if text := flatText(r); !strings.HasPrefix(text, "Choose epoch: it has 1.94× ") || strings.Contains(text, "3.00") {
 		t.Error(text)
 	}
 	if text := flatText(contest(nil, 0, 0), "epoch"); !strings.Contains(text, "choose epoch-tsc.") {
@@ -115,10 +117,11 @@ func TestNoisyContests(t *testing.T) {
 	chosen, covered, overtaken := 0, 0, 0
 	for seed := range uint64(runs) {
 		c := New(contest(nil, noise, seed), nil)
-		leader, rival := c.choice.leader(), c.rival()
-		ratio := summary.Factor(leader.paired(rival, Store).Median) + "× the throughput of " + rival.Variant
-		if !strings.Contains(c.headline(), ratio) {
-			t.Fatalf("seed %d: the table does not give %s:\n%s", seed, ratio, c.Text(true))
+		leader, rival := c.choice.leader(), c.choice.ranked[len(c.choice.ranked)-2]
+		ratio := summary.Factor(c.speedup(leader).Median) + "× the throughput of rwmutex"
+		tabled := c.speedup(leader).Median / c.speedup(rival).Median
+		if !strings.Contains(c.headline(), ratio) || math.Abs(tabled-leader.paired(rival, Store).Median) > 1e-9 {
+			t.Fatalf("seed %d: the table differs from the ranking or the headline:\n%s", seed, c.Text())
 		}
 		if c.choice.alternatives() == "epoch" {
 			chosen++

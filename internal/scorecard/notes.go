@@ -17,10 +17,7 @@ func (c *Card) Method() string {
 		if len(cases) == 0 {
 			continue
 		}
-		var families []string
-		for _, b := range cases {
-			families = addOnce(families, c.storeName(b))
-		}
+		families := c.families(cases)
 		what, row := format.First(families, 3), cases[0].Row
 		if len(families) > 3 && !(c.ownMix && Setting(s) == Store) {
 			what = fmt.Sprintf("geometric mean of %d workload families", len(families))
@@ -46,6 +43,13 @@ func (c *Card) Method() string {
 		parts = append(parts, fmt.Sprintf("%v: %s.", Setting(s), strings.Join(present(what, conditions), "; ")))
 	}
 	return strings.Join(parts, " ")
+}
+
+func (c *Card) families(cases []rank.Case) (families []string) {
+	for _, b := range cases {
+		families = addOnce(families, c.storeName(b))
+	}
+	return families
 }
 
 // storeName names the family of a case. A mix of the user's in the store keeps its parameters.
@@ -82,48 +86,103 @@ func addOnce(list []string, s string) []string {
 	return append(list, s)
 }
 
-// Caveats returns the limits of the card, the most important first.
-func (c *Card) Caveats() (caveats []string) {
-	var incomplete, limited []string
-	undecided, unreliable := false, false
-	for _, l := range c.Lines {
-		if l.Verdict() == Undecided && l.Endurance.Limited {
-			limited = append(limited, l.Variant)
-		} else if l.Verdict() == Undecided {
-			undecided = true
-		}
-		unreliable = unreliable || slices.ContainsFunc(l.Speedups[:], func(s Speedup) bool { return s.Unreliable })
-		if lacks := c.lacks(l); len(lacks) > 0 {
-			incomplete = append(incomplete, l.Variant+" lacks "+strings.Join(lacks, ", "))
-		}
-	}
+// Warnings returns everything about this run that limits its verdict or its short table. Every output has them all.
+func (c *Card) Warnings() (warnings []string) {
 	add := func(applies bool, sentence string) {
 		if applies {
-			caveats = append(caveats, sentence)
+			warnings = append(warnings, sentence)
 		}
 	}
-	caveats = slices.Concat(CheckNotes(c.run.Checks), c.run.Designs.Notes(names(c.Lines)))
+	// those adds a sentence that has the selected variants in place of its %s.
+	those := func(selected func(*Line) bool, sentence string) {
+		list := names(only(c.Lines, selected))
+		if len(list) == len(c.Lines) && len(list) > 2 {
+			list = []string{"all variants"}
+		}
+		add(len(list) > 0, fmt.Sprintf(sentence, format.List(list, "and")))
+	}
+	settings, stored := c.deciding(), c.run.Designs.Notes(names(c.Lines))
+	add(c.facts.Baseline != "" && c.facts.Baseline != c.Baseline && c.Baseline != "",
+		c.facts.Baseline+" has no figures, so the baseline is "+c.Baseline+".")
+	add(len(c.choice.basis) > 0 && !slices.Equal(settings, c.choice.basis),
+		"The baseline has not run all workloads of the ranking, so the speed-ups cover only a part; name another one.")
+	those(func(l *Line) bool { return !l.Failed && !c.run.Partial && settings != nil && !l.has(settings) },
+		"There is no speed-up for %s, which did not run these workloads in full.")
+	add(len(c.run.Checks) == 0, "This run did not check correctness.")
+	those(func(l *Line) bool { return !l.Failed && l.Check != nil && !l.Check.Passed() },
+		"The check of %s was vacuous, as hardly any operations overlapped: run xbench check.")
+	add(len(c.run.Endurance) == 0 && c.run.Scorecard, "This run did not look for growth or stalls.")
+	those(func(l *Line) bool { return l.Verdict() == Undecided && l.Endurance.Limited },
+		"The process was throttled or short of memory, which leaves %s undecided; raise its limits, or stop other programs.")
+	those(func(l *Line) bool { return l.Verdict() == Undecided && !l.Endurance.Limited },
+		"Growth and stalls are undecided for %s; give a longer -endure, such as 1m.")
 	cause := "not every variant ran in the store."
 	if len(c.cases[Store]) == 0 {
 		cause = "this run has no figures from the store."
 	}
-	add(c.run.RanksByStore && len(c.choice.basis) > 0 && !c.byStore(c.choice.basis),
+	add(c.run.Scorecard && c.run.RanksByStore && len(c.choice.basis) > 0 && !c.byStore(c.choice.basis),
 		"The ranking uses microbenchmarks, because "+cause)
-	add(len(c.run.Checks) == 0, "This run did not check correctness.")
-	add(len(c.run.Endurance) == 0, "This run did not look for growth or stalls.")
-	add(len(limited) > 0, "The process was throttled or short of memory, which leaves "+format.First(limited, 3)+
-		" undecided; raise its limits, or stop other programs.")
-	add(undecided, "For undecided, try a longer -endure, such as 1m.")
-	add(len(incomplete) > 0, strings.Join(incomplete, "; ")+": that work is skipped, and alone has only what every variant ran.")
-	gcOff := func(b rank.Case) bool { return b.Row.GC == "off" }
-	add(slices.ContainsFunc(slices.Concat(c.cases[Alone], c.named), gcOff), "gc off favours variants that allocate.")
+	for _, l := range c.Lines {
+		lacks := c.lacks(l)
+		add(len(lacks) > 0, l.Variant+" lacks "+strings.Join(lacks, ", ")+", so it skips that work.")
+	}
+	cases := slices.Concat(c.casesOf(settings), c.named)
+	add(slices.ContainsFunc(cases, gcOff), "The Go GC was off, which favours variants that allocate.")
 	add(slices.ContainsFunc(c.named, func(b rank.Case) bool { return rank.Unequal(c.run, b.Row) }), rank.UnequalWork)
-	add(unreliable, "? marks threads that often waited for a CPU.")
-	caveats = append(caveats, c.run.Caveats...)
-	add(c.objections() != "", c.adoptable().worstCase())
-	add(len(c.run.Endurance) > 0, "A verdict covers only the length of its run.")
-	add(rank.CPUs(c.run) > 0, "Nothing was measured beyond "+format.Plural(rank.CPUs(c.run), "CPU")+".")
-	return present(caveats...)
+	add(slices.ContainsFunc(cases, func(b rank.Case) bool {
+		return !b.Row.About().Kind.OnStore() && !c.onStoreStage() && rank.Oversubscribed(c.run, b.Row.Threads)
+	}), "The threads shared CPUs, so the figures include scheduling delays.")
+	add(slices.ContainsFunc(c.Standings(), func(s Standing) bool { return s.Speedup.Unreliable }), unreliableMark)
+	return slices.Concat(warnings, format.Unsaid(stored, c.run.Designs.ModelNote(names(c.Lines))),
+		rank.Conflicts(c.run), rank.Conflicts(c.run.StoreRun()), c.run.Caveats)
+}
+
+const unreliableMark = "? marks threads that often waited for a CPU."
+
+func gcOff(b rank.Case) bool { return b.Row.GC == "off" }
+
+// Disclaimer has the limits that every run has, in one line. Without a short table, it also stands for the table's
+// daggers and checks.
+func (c *Card) Disclaimer() string {
+	models, checks := sentences(c.run.Designs.ModelNote(names(c.Lines))...), ""
+	if c.focus() == nil {
+		return sentences(models, sentences(CheckNotes(c.run.Checks)...))
+	}
+	if len(only(c.Lines, c.isModel)) > 1 {
+		models = "Only our models."
+	}
+	if models != "" {
+		models = "†" + models
+	}
+	if len(c.run.Checks) > 0 {
+		checks = "Checks are no proof."
+	}
+	return sentences(models, checks)
+}
+
+// Limits returns the sentences that follow the whole table. They include the curve over work.
+func (c *Card) Limits() (limits []string) {
+	if own := c.adoptable(); !c.Swept() && len(c.values()) > 0 && own.choice.leader() != nil {
+		cases := c.values()[0].cases[Store]
+		limits = slices.Concat([]string{"The gain depends on work, the CPU time of your transactions, here added to " +
+			cases[0].Row.Workload + " on " + threadsOf(cases, "worker") + "."}, own.verdicts(),
+			[]string{CPULimit(c.run, mostThreads(cases))})
+	}
+	limits = slices.Concat(limits, present(rank.MissingFeatures(c.run, names(c.Lines), false)),
+		CheckNotes(c.run.Checks), c.run.Designs.ModelNote(names(c.Lines)))
+	if slices.ContainsFunc(c.cases[Trace], func(b rank.Case) bool { return b.Row.About().Reduces != "" }) {
+		limits = append(limits, "A reduced trace has no savepoints or SSI.")
+	}
+	if slices.ContainsFunc(c.cases[Alone], gcOff) {
+		limits = append(limits, "gc off favours variants that allocate.")
+	}
+	if len(c.run.Endurance) > 0 {
+		limits = append(limits, "A verdict covers only the length of its run.")
+	}
+	if cpus := rank.CPUs(c.run); cpus > 0 {
+		limits = append(limits, "Nothing was measured beyond "+format.Plural(cpus, "CPU")+".")
+	}
+	return limits
 }
 
 // lacks returns the missing capabilities for which a variant skipped any work.

@@ -9,75 +9,142 @@ import (
 
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 )
 
-// Recommendation returns up to four paragraphs. The first opens with the choice, in a sentence that can be quoted
-// alone. The curve over work and the missing features follow. The last names the variants that are ruled out, or
-// else the choice's worst case.
+// Recommendation returns the verdict in paragraphs. The first gives the choice and its gain, and can be quoted alone.
+// In a sweep, each value follows in a paragraph. Then come doubts, ties and missing features, and at last the variants
+// that are ruled out and the choice's worst case.
 func (c *Card) Recommendation() []string {
 	c = c.adoptable()
-	first := []string{c.headline(), c.precision(), c.otherClass(), c.addPipeline()}
+	paragraphs := []string{c.headline(), c.besideReader()}
+	about := []string{c.reliability(), c.precision(), c.features(), c.otherClass()}
 	if c.Swept() {
-		first = []string{c.sweepVerdicts(), c.xidsNeeded(), c.addPipeline()}
+		paragraphs = append([]string{c.sweepOpening(), c.readerCost()}, c.verdicts()...)
+		about = []string{c.reliability(), c.features(), c.xidsNeeded()}
 	}
-	opening := strings.Join(present(append(first, c.leftOut(), c.reliability())...), " ")
-	return present(opening, c.curve(), c.features(), cmp.Or(c.objections(), c.worstCase()))
+	about = append(about, c.usersDesign(), c.addPipeline(), c.leftOut())
+	return present(append(paragraphs, sentences(about...), sentences(c.objections(), c.worstCase(), c.addWork()))...)
 }
+
+func sentences(list ...string) string { return strings.Join(present(list...), " ") }
 
 func present(sentences ...string) []string {
 	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
 }
 
 func (c *Card) headline() string {
-	ch := c.choice
+	ch, opening := c.choice, "Choose "+c.choice.alternatives()+c.condition
 	switch ch.outcome {
 	case incomplete:
 		return "No recommendation: the run is incomplete; continue it with xbench run -resume."
 	case noneLeft:
 		return "No recommendation: no variant is left."
-	case oneMeasured:
-		return "No comparison: only " + c.Lines[0].Variant + " was measured."
-	case oneLeft:
-		if c.condition != "" {
-			return "Choose " + ch.leader().Variant + c.condition + ": no other such design is left in this run."
-		}
-		return "Only " + ch.leader().Variant + " is left to choose."
 	case nothingShared:
 		return "No recommendation: no workload ran in full on every variant; -details shows what ran."
+	case oneMeasured:
+		opening = "No comparison: only " + c.Lines[0].Variant + " was measured"
+		return strings.Join(present(opening, c.memory()), ", and ") + "."
+	case oneLeft:
+		if opening += " (no other such design is left in this run)"; c.condition == "" {
+			opening = "Only " + ch.leader().Variant + " is left to choose"
+		}
+	case fewSamples:
+		opening = ch.leader().Variant + " leads" + c.condition
+	case allTie:
+		opening = "No winner"
 	}
-	leader, rival, by, where := ch.leader(), c.rival(), c.phrase(ch.basis), ch.quoted[0].Phrase()
-	if c.byMargin(ch.basis) {
-		where = by
+	return strings.Join(present(opening, cmp.Or(c.memory(), c.gain())), ": ") + "."
+}
+
+// besideReader has the gain of a run whose headline is about memory.
+func (c *Card) besideReader() string {
+	if c.memory() == "" || c.gain() == "" {
+		return ""
 	}
-	ratio := summary.Factor(c.lead(leader, rival, ch.quoted).Median) + "× the throughput of " + rival.Variant
-	tie := fmt.Sprintf("tie within this run's precision, and %s has %s %s.", leader.Variant, ratio, where)
-	if len(ch.basis) > len(ch.quoted) {
-		ratio += " " + where
+	return "Beside it, " + c.gain() + "."
+}
+
+// gain returns a clause with the speed-up of the challenger and the transaction time at which it holds, or "".
+func (c *Card) gain() string {
+	l := c.challenger()
+	if c.speedup(l).N == 0 {
+		return ""
 	}
+	subject := l.Variant
+	if c.wins(l) && len(only(c.Lines, c.wins)) == 1 && c.choice.outcome != allTie && c.held() == nil {
+		subject = "it"
+	}
+	text := fmt.Sprintf("%s has %s× the throughput of %s", subject, summary.Factor(c.speedup(l).Median), c.Baseline)
+	if !c.onStoreStage() {
+		text += " " + c.phrase(c.deciding())
+	}
+	if settings := c.deciding(); len(settings) > 1 && slices.Contains(settings, Store) { // an older release's mean
+		text += ", and " + summary.Factor(l.Speedups[Store].Median) + "× in the store alone"
+	}
+	if ns := c.transactionTime(l); ns > 0 {
+		text += " when a transaction takes " + duration(ns)
+	}
+	if s := c.withWork(l); s.N > 0 {
+		text += ", and " + s.times() + " with " + duration(float64(typicalWork)) + " more work"
+	}
+	return text
+}
+
+// transactionTime returns the CPU time of a commit in the store, in ns. It is that of l or the baseline, whichever is
+// faster, because the other may wait for a lock. It is 0 if the store does not decide, or if commits wait for a log.
+func (c *Card) transactionTime(l *Line) float64 {
+	if !slices.Equal(c.deciding(), []Setting{Store}) || c.hasParameter("flush") {
+		return 0
+	}
+	cpus := 1.0
+	for _, b := range c.cases[Store] {
+		cpus *= math.Pow(float64(busyCPUs(c.run, b.Row.Threads)), 1/float64(len(c.cases[Store])))
+	}
+	return 1e9 * cpus / max(c.rate(l), c.rate(c.Line(c.Baseline)))
+}
+
+// hasParameter reports whether any case of the store gives the parameter a value above 0.
+func (c *Card) hasParameter(key string) bool {
+	return slices.ContainsFunc(c.cases[Store], func(b rank.Case) bool {
+		value, _ := b.Row.Param(key)
+		x, _ := parameter.Number(value)
+		return x > 0
+	})
+}
+
+// addWork keeps a reader from taking the gain for that of a real engine, if the run has no figure for that.
+func (c *Card) addWork() string {
+	if l := c.challenger(); c.speedup(l).N == 0 || c.withWork(l).N > 0 || c.hasParameter(oltp.WorkKey) {
+		return ""
+	}
+	return "Longer transactions shrink the difference; measure that with -workload ycsb-a/work=20us."
+}
+
+// usersDesign compares the choice with the user's first design, unless the headline has done so.
+func (c *Card) usersDesign() string {
+	own := only(c.Lines, func(l *Line) bool { return l.users && l.hasFigure() })
+	if len(own) == 0 || c.facts.Baseline != "" || own[0].Variant == c.Baseline || c.challenger() == nil {
+		return ""
+	}
+	hint, leader := "For the gains over your design, give -baseline "+own[0].Variant+".", c.choice.leader()
 	switch {
-	case ch.outcome == fewSamples:
-		return fmt.Sprintf("%s leads %s%s, with %s.", leader.Variant, by, c.condition, ratio)
-	case ch.outcome == allTie:
-		return "No winner: all variants " + tie
-	case len(ch.chosen) > 1:
-		return "Choose " + ch.alternatives() + c.condition + ": they " + tie
-	case c.condition != "":
-		return fmt.Sprintf("Choose %s%s: it has %s %s.", leader.Variant, c.condition, ratio, by)
-	case slices.Contains(ch.tied, rival) && !c.hasPlainCalls(rival):
-		return fmt.Sprintf("Choose %s: it has %s %s, and more features.", leader.Variant, ratio, by)
-	case len(ch.tied) > 1:
-		return fmt.Sprintf("Choose %s: it has %s %s.", leader.Variant, ratio, by)
+	case c.Swept():
+		return hint
+	case leader == own[0], c.against(leader, own[0]) == "":
+		return ""
 	}
-	return fmt.Sprintf("Choose %s: it is the fastest %s, with %s.", leader.Variant, by, ratio)
+	return leader.Variant + " has " + c.against(leader, own[0]) + ". " + hint
 }
 
 func (ch choice) alternatives() string { return format.List(names(ch.chosen), "or") }
 
-// phrase completes "it is the fastest".
+// phrase completes "it has 2× the throughput".
 func (c *Card) phrase(basis []Setting) string {
 	switch cases := c.casesOf(basis); {
-	case c.ownMix && c.byStore(basis), c.facts.Named && !c.run.Scorecard:
+	case c.ownMix && slices.Contains(basis, Store), c.facts.Named && !c.run.Scorecard:
 		what := "on " + format.List(caseNames(cases), "and")
 		if n := len(caseNames(cases)); n > 2 {
 			what = "in the mean of " + format.Plural(n, "workload")
@@ -112,7 +179,7 @@ func (c *Card) leftOut() string {
 	if len(left) == 0 || len(counted) == 0 {
 		return ""
 	}
-	return "The ranking leaves out " + format.First(left, 3) + "."
+	return "The ranking leaves out " + format.List(left, "and") + "."
 }
 
 // precision says how far the headline's ratio can be trusted.
@@ -125,46 +192,33 @@ func (c *Card) precision() string {
 		return fmt.Sprintf("A ranking needs %d samples, not %d: %s, or give -slices %[1]d.", ch.needed, ch.rounds,
 			remedy)
 	}
-	if !c.byMargin(ch.basis) {
-		if len(ch.tied) > 1 && len(ch.basis) > 1 {
-			return "That tie holds " + c.phrase(ch.basis) + "."
-		}
-		return ""
-	}
-	r := c.lead(ch.leader(), c.rival(), ch.basis)
-	text := fmt.Sprintf("The 95 %% interval is %s to %s.", summary.Factor(r.Lo), summary.Factor(r.Hi))
-	tied := format.List(names(only(c.Lines, func(l *Line) bool { return slices.Contains(ch.tied, l) })), "and")
+	tied := names(c.unfolded(only(c.Lines, func(l *Line) bool { return slices.Contains(ch.tied, l) })))
 	vague := func(l *Line) bool {
 		lead := ch.ranked[0].paired(l, ch.basis...)
 		return max(lead.Hi, 1/lead.Lo) > 1+3*rank.Margin
 	}
 	switch {
-	case slices.ContainsFunc(ch.tied, vague):
-		return text + " This run is too imprecise to rank " + tied + "; give a longer -duration."
-	case len(ch.tied) > 1:
-		return fmt.Sprintf("%s %s tie: no lead is clearly above %.0f %%.", text, tied, 100*rank.Margin)
+	case len(tied) < 2:
+		return ""
+	case slices.ContainsFunc(c.unfolded(ch.tied), vague):
+		return "The ranking of " + format.List(tied, "and") + " is too imprecise; raise -duration."
 	}
-	return text
+	return format.List(tied, "and") + " tie."
 }
 
 // reliability names what else casts doubt on the choice.
 func (c *Card) reliability() string {
-	var doubts []string
-	leader := c.choice.leader()
 	if c.run.Busy {
-		doubts = append(doubts, "These figures are unreliable, because the machine was busy.")
-	} else if slices.ContainsFunc(c.choice.basis, func(s Setting) bool { return leader.Speedups[s].Unreliable }) {
-		doubts = append(doubts, "These figures are unreliable, because threads often waited for a CPU.")
+		return "These figures are unreliable, because the machine was busy."
+	} else if slices.ContainsFunc(c.choice.basis, func(s Setting) bool { return c.choice.leader().Speedups[s].Unreliable }) {
+		return "These figures are unreliable, because threads often waited for a CPU."
 	}
-	if leader != nil && leader.Verdict() == Undecided {
-		doubts = append(doubts, "The endurance of "+leader.Variant+" is undecided.")
-	}
-	return strings.Join(doubts, " ")
+	return ""
 }
 
 // features says what some variants cannot do, and ranks those that can do everything.
 func (c *Card) features() string {
-	text := rank.MissingFeatures(c.run, names(c.Lines))
+	text := rank.MissingFeatures(c.run, names(c.Lines), true)
 	ch, leader := c.choose(only(c.Lines, (*Line).hasAllFeatures)), c.choice.leader()
 	switch {
 	case c.condition != "", c.Swept():
@@ -193,7 +247,7 @@ func (c *Card) objections() string {
 	if len(list) == 0 {
 		return ""
 	}
-	return "Not recommended: " + format.First(list, 3) + "."
+	return "Not recommended: " + format.List(list, "and") + "."
 }
 
 // worstCase needs an interval for every case, because the smallest of many single ratios is mostly noise.
@@ -207,11 +261,11 @@ func (c *Card) worstCase() (sentence string) {
 	case c.byStore(c.choice.basis):
 		cases = c.cases[Store]
 	}
-	lowest, opening := math.Inf(1), "The worst case"
+	lowest, against := math.Inf(1), ""
 	for _, b := range cases {
 		name := b.Row.FullName()
 		if c.byStore(c.choice.basis) {
-			name, opening = c.storeName(b)+" on "+format.Plural(b.Row.Threads, "worker"), "In the store, the worst case"
+			name = c.storeName(b) + " on " + format.Plural(b.Row.Threads, "worker")
 		}
 		for _, l := range c.rivals() {
 			if l.sameDesign(leader) {
@@ -225,22 +279,26 @@ func (c *Card) worstCase() (sentence string) {
 				return ""
 			}
 			if r.N > 0 && r.Median < lowest {
-				lowest = r.Median
-				sentence = fmt.Sprintf("%s of %s is %s, with %s× the throughput of %s.",
-					opening, leader.Variant, name, summary.Factor(lowest), l.Variant)
+				lowest, against = r.Median, l.Variant
+				sentence = fmt.Sprintf("At worst, %s has %s× the throughput of %s (%s)",
+					leader.Variant, summary.Factor(lowest), l.Variant, name)
 			}
 		}
 	}
-	if sentence == "" || !c.byStore(c.choice.basis) {
-		return sentence
+	if sentence == "" {
+		return ""
 	}
-	worse := "" // the table must show no lower ratio than the words
+	worse := "" // the details must show no lower ratio than the words
 	for s := range Store {
-		if rival := c.BestRival(leader, s); rival != nil && leader.Over(rival, s).Median < lowest {
-			lowest = leader.Over(rival, s).Median
-			worse = fmt.Sprintf(" It has %s× the throughput of %s %s.", summary.Factor(lowest), rival.Variant,
-				s.Phrase())
+		rival := c.BestRival(leader, s)
+		if !c.byStore(c.choice.basis) || rival == nil || leader.Over(rival, s).Median >= lowest {
+			continue
 		}
+		lowest = leader.Over(rival, s).Median
+		if worse = ", and " + summary.Factor(lowest) + "× "; rival.Variant != against {
+			worse += "that of " + rival.Variant + " "
+		}
+		worse += s.Phrase()
 	}
-	return sentence + worse
+	return sentence + worse + "."
 }

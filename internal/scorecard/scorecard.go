@@ -1,11 +1,11 @@
-// Package scorecard reduces all stages of a run to one line for each variant and a
-// recommendation. The terminal, the report, the plot and the paper all use it.
+// Package scorecard reduces all stages of a run to a verdict and one line for each
+// variant. The terminal, the report, the plot and the paper all use it.
 package scorecard
 
 import (
-	"cmp"
 	"math"
 	"slices"
+	"sync"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
@@ -49,6 +49,10 @@ type Card struct {
 	choice choice      // among all variants, unless there is a condition
 
 	condition string // under which the choice holds, as a clause; see adoptable.go
+
+	at     string           // the value of a parameter for which this card stands, or ""; see values.go
+	record *[]result.Choice // gets the rankings, unless it is nil; see stored.go
+	values func() []*Card   // a card for each value of the sweep, or else of the curve over work
 }
 
 // A Line is the result of one variant.
@@ -65,6 +69,7 @@ type Line struct {
 	weights   [Settings]int // in a mean of settings
 	final     rank.Series   // in the store; nil unless the variant was in the final
 	disturbed bool          // some sample of Response was
+	users     bool          // the design is not built in
 }
 
 // A Speedup is a ratio of throughputs. N is 0 if it was not measured.
@@ -84,7 +89,9 @@ func New(r *result.Run, failed []string) *Card {
 
 // Ranking is like [New], but also serves a run that shows no scorecard. It returns nil if an older release has
 // ranked such a run by the rule of package summary, or if r ranks nothing.
-func Ranking(r *result.Run, failed []string) *Card {
+func Ranking(r *result.Run, failed []string) *Card { return ranking(r, failed, "", nil) }
+
+func ranking(r *result.Run, failed []string, at string, record *[]result.Choice) *Card {
 	if !r.Scorecard && !r.RanksByStore {
 		return nil
 	}
@@ -92,11 +99,13 @@ func Ranking(r *result.Run, failed []string) *Card {
 	for _, v := range Violations(r) {
 		failed = append(failed, v.Variant)
 	}
-	c := &Card{run: r.Without(failed), facts: r.About()}
+	c := &Card{run: r.Without(failed), facts: r.About(), at: at, record: record}
+	c.values = sync.OnceValue(c.rankValues)
 	line := func(variant string) *Line {
 		if c.Line(variant) == nil {
-			c.Lines = append(c.Lines, &Line{Variant: variant, DesignFacts: r.AboutVariant(variant),
-				Failed: slices.Contains(failed, variant)})
+			facts := r.AboutVariant(variant)
+			c.Lines = append(c.Lines, &Line{Variant: variant, DesignFacts: facts,
+				Failed: slices.Contains(failed, variant), users: facts.Adapted || r.Designs.Of(variant).Source != ""})
 		}
 		return c.Line(variant)
 	}
@@ -163,7 +172,9 @@ func (c *Card) collect() {
 	}
 	c.ownMix = len(c.cases[Store]) > 0 && c.run.RanksByStore
 	if m := rank.New(c.run.StoreRun()); m != nil && !c.ownMix {
-		c.Baseline, c.cases[Store] = cmp.Or(c.Baseline, m.Baseline), measured(m.Cases(m.Ends()...))
+		if c.cases[Store] = measured(m.Cases(m.Ends()...)); c.Baseline == "" || m.Baseline == c.facts.Baseline {
+			c.Baseline = m.Baseline
+		}
 	}
 }
 

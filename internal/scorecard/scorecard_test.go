@@ -22,7 +22,7 @@ func TestText(t *testing.T) {
 	}{
 		"a winner": {func(*result.Run) {}, []string{
 			"epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0% 12 µs 1.3 s 5.0 MiB steady", "Choose epoch: ", "xbench explore",
-			"with 1.20× the throughput of sharded in the store.", "tpc-b/rows=100000, with 1.20×",
+			"it has 2.62× the throughput of rwmutex in the mean", "1.20× the throughput of sharded (tpc-b/rows=100000)",
 		}, []string{"busy", "Not recommended"}},
 		"growth": {func(r *result.Run) { r.Endurance[epoch].Grows, r.Endurance[epoch].BytesPerTxn = true, 16.2 },
 			[]string{"Choose sharded", "epoch grows by 16 bytes per transaction"}, nil},
@@ -47,17 +47,17 @@ func TestText(t *testing.T) {
 			for i := range r.Store {
 				r.Store[i].Slices = r.Store[i].Slices[:2]
 			}
-		}, []string{"epoch leads", "1.50 12 µs"}, []string{"Choose", "worst case"}},
+		}, []string{"epoch leads", "1.50 12 µs"}, []string{"Choose", "At worst"}},
 		"a leader that is no epoch variant": {func(r *result.Run) {
 			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "mine", Alone: 8, Trace: 3, Store: 3})...)
-		}, []string{"Choose mine", "2.00× the throughput of epoch in the store"}, nil},
+		}, []string{"Choose mine", "mine 4.16±0%"}, nil},
 		"a tie": {func(r *result.Run) {
 			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 3.9, Trace: 3, Store: 1.5})...)
-		}, []string{"Choose epoch or epoch-tsc", "1.20× the throughput of sharded"}, nil},
+		}, []string{"Choose epoch or epoch-tsc: epoch has", "epoch and epoch-tsc tie."}, nil},
 	} {
 		r := scorecardtest.Run(scorecardtest.Three()...)
 		c.edit(r)
-		text := New(r, nil).Text(false)
+		text := flatText(r)
 		for _, s := range slices.Concat(c.want, c.not) {
 			if want := slices.Contains(c.want, s); strings.Contains(strings.Join(strings.Fields(text), " "), s) != want {
 				t.Errorf("%s: want %q: %v, in\n%s", name, s, want, text)
@@ -78,44 +78,20 @@ func TestFamilyCountsOnce(t *testing.T) {
 	}
 }
 
-func TestWideCellsFit(t *testing.T) {
-	designs := scorecardtest.Ten()
-	designs[3].Alone, designs[3].Trace, designs[3].Store = 300, 300, 300
-	r := scorecardtest.Run(designs...)
-	for _, row := range slices.Concat(r.Rows, r.Store) {
-		for i := range row.Slices {
-			if row.Slices[i].Contamination.CoRun = 0.4; row.Variant == designs[3].Name && i%2 == 1 {
-				row.Slices[i].Seconds /= 30
-			}
-		}
-	}
-	table := strings.Split(New(r, nil).table(), "\n")
-	for _, line := range table[2 : len(table)-1] {
-		if n := format.Width(line); n > 100 || n != format.Width(table[1]) || format.Width(table[0]) > 100 {
-			t.Fatalf("a line has %d columns:\n%s", n, strings.Join(table, "\n"))
-		}
-	}
-	if !strings.Contains(table[5], "00%") {
-		t.Errorf("no cell is wide: %s", table[5])
-	}
-}
-
-func TestTenVariantsFit(t *testing.T) {
+func TestNoWarningIsDropped(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Ten()...)
 	r.Busy, r.Caveats = true, slices.Repeat([]string{"A caveat of some length \x1b[2J."}, 40)
+	r.Designs = result.Designs{{Variant: "epoch", Fallback: "no TSC", Models: "a database"}}
 	for i := 3; i < 10; i++ {
-		r.Endurance[i].Grows, r.Endurance[i].PeakHeap = true, 20_000<<20
+		r.Endurance[i].Grows = true
 	}
-	card := New(r, nil)
-	text := card.Text(false)
-	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	if len(lines) > 29 || slices.ContainsFunc(lines, func(l string) bool { return format.Width(l) > 100 }) ||
-		!strings.Contains(text, "-details") || strings.Contains(text, "\x1b") || len(card.Recommendation()) != 2 {
-		t.Errorf("%d lines:\n%s", len(lines), text)
+	text := New(r, nil).Text()
+	tooWide := func(l string) bool { return format.Width(l) > 100 }
+	if slices.ContainsFunc(strings.Split(text, "\n"), tooWide) || strings.Contains(text, "\x1b") ||
+		strings.Count(text, "Warning: A caveat") != 40 || strings.Count(flatText(r), "grows by") != 7 {
+		t.Error(text)
 	}
-	if n := strings.Count(card.Text(true), "caveat"); n != 40 {
-		t.Errorf("the whole text has %d of 40 caveats", n)
-	}
+	says(t, text, "machine was busy|Warning: epoch uses the logical clock|epoch†|†epoch (a database) is a model")
 }
 
 // withSessions adds two variants with only sessions to nine others, and the workloads of sessions to all.
@@ -134,22 +110,10 @@ func TestSessionsOnly(t *testing.T) {
 	const others = "osic and hekaton cannot do Status"
 	for speed, want := range map[float64][]string{
 		3: {"hekaton 0 in 250k - - 3.00±0% 3.00±0%", "epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0%", others,
-			"Choose hekaton: it is the fastest when measured with sessions and in the store",
-			"with 2.00× the throughput of epoch in the store.",
+			"Choose hekaton: it has 3.00× the throughput of rwmutex when measured with sessions and in the store, and 3.00× in the store alone.",
 			"If you need one of these, choose epoch."},
-		1: {"Choose epoch: it is the fastest when measured with sessions and in the store", "1.20× the throughput of sharded", others},
+		1: {"Choose epoch: it has 1.50× the throughput of rwmutex when measured", "1.20× the throughput of sharded", others},
 	} {
-		r := withSessions(speed)
-		r.Caveats = slices.Repeat([]string{"A caveat of some length."}, 40)
-		text := New(r, nil).Text(false)
-		for _, s := range want {
-			if !strings.Contains(strings.Join(strings.Fields(text), " "), s) {
-				t.Errorf("no %q in\n%s", s, text)
-			}
-		}
-		lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-		if len(lines) > 29 || slices.ContainsFunc(lines, func(l string) bool { return format.Width(l) > 100 }) {
-			t.Errorf("%d lines:\n%s", len(lines), text)
-		}
+		says(t, flatText(withSessions(speed)), strings.Join(want, "|"))
 	}
 }

@@ -2,6 +2,7 @@ package scorecard
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strconv"
 
@@ -33,8 +34,10 @@ type Point struct {
 	Value        string // "" if the parameter belongs to other variants
 	Rate         stats.Summary
 	OverBaseline Speedup
-	OverRival    Speedup // over the fastest other design in this case
-	Rival        string
+	OverRival    Speedup
+	Rival        string // the same for all points of a parameter; see setRival
+
+	of rank.Case
 }
 
 // StoreCases returns every case of the store stage as a run of its own, with all transaction lengths.
@@ -73,7 +76,47 @@ func Sweeps(r *result.Run) []Sweep {
 			return slices.ContainsFunc(list, func(have Sweep) bool { return have.Key == w.Key })
 		})...)
 	}
+	choice, byKey := "", map[string][]*Point{}
+	if c := Ranking(r, nil); c != nil && c.choice.leader() != nil {
+		choice = c.choice.leader().Variant
+	}
+	for _, w := range list {
+		for i := range w.Points {
+			byKey[w.Key] = append(byKey[w.Key], &w.Points[i])
+		}
+	}
+	for _, points := range byKey {
+		setRival(r, choice, points)
+	}
 	return list
+}
+
+// setRival divides all points by one variant, so that their lines can be compared. It is the fastest in the mean of
+// their cases whose design is not that of the choice. Without a choice, the fastest variant stands for that.
+func setRival(r *result.Run, choice string, points []*Point) {
+	var cases []rank.Case
+	for _, p := range points {
+		if !slices.ContainsFunc(cases, func(b rank.Case) bool { return b.Row == p.of.Row }) {
+			cases = append(cases, p.of)
+		}
+	}
+	mean := func(variant string) rank.Series { return rank.Overall(cases, variant, math.MaxInt).Rates }
+	if mean(choice) == nil {
+		for _, p := range points {
+			if mean(choice) == nil || p.of.Row == cases[0].Row && mean(p.Variant).Over(mean(choice)).Median > 1 {
+				choice = p.Variant
+			}
+		}
+	}
+	rival := rank.BestRival(r, choice, mean)
+	for _, p := range points {
+		p.Rival, p.OverRival = rival, p.over(rival)
+	}
+}
+
+func (p *Point) over(other string) Speedup {
+	b := p.of
+	return Speedup{b.Rates(p.Variant).Over(b.Rates(other)), b.Entries[p.Variant].Unreliable || b.Entries[other].Unreliable}
 }
 
 // Values returns the distinct values of the points.
@@ -96,7 +139,7 @@ func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
 	cases := measured(m.Cases(m.Ends()...))
 	for _, b := range cases {
 		name, specs := completeCase(b.Row)
-		all := points(r, b, m.Baseline, cases)
+		all := points(r, b, m.Baseline)
 		for _, key := range keys {
 			conditions, value := parameter.Cut(name, key)
 			if ofVariant { // the workload may have a parameter with the same key
@@ -174,31 +217,13 @@ func (w *Sweep) add(p Point, row *result.Row, specs []parameter.Spec) {
 	}
 }
 
-func points(r *result.Run, b rank.Case, baseline string, all []rank.Case) (list []Point) {
-	// A variant for which its family stands in other cases is no rival, because the curves would dip where it ran.
-	represented := slices.DeleteFunc(r.Variants(), func(v string) bool {
-		family := r.AboutVariant(v).Family
-		return !slices.ContainsFunc(all, func(c rank.Case) bool { return c.Rates(v) == nil && c.Rates(family) != nil })
-	})
+func points(r *result.Run, b rank.Case, baseline string) (list []Point) {
 	for _, variant := range r.Variants() {
-		if b.Entries[variant].Row == nil {
-			continue
+		if b.Entries[variant].Row != nil {
+			p := Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), of: b}
+			p.OverBaseline = p.over(baseline)
+			list = append(list, p)
 		}
-		over := func(other string) Speedup {
-			return Speedup{b.Rates(variant).Over(b.Rates(other)), b.Entries[variant].Unreliable ||
-				b.Entries[other].Unreliable}
-		}
-		p := Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), OverBaseline: over(baseline)}
-		rates := func(v string) rank.Series {
-			if v != variant && slices.Contains(represented, v) {
-				return nil
-			}
-			return b.Rates(v)
-		}
-		if p.Rival = rank.BestRival(r, variant, rates); p.Rival != "" {
-			p.OverRival = over(p.Rival)
-		}
-		list = append(list, p)
 	}
 	return list
 }

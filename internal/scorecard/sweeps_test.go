@@ -24,7 +24,7 @@ func outline(sweeps []Sweep, variant string) string {
 }
 
 func TestSweeps(t *testing.T) {
-	const want = "tpc-b/2@1 1.50 1.20 sharded; tpc-b/2@16 1.00 1.00 rwmutex"
+	const want = "tpc-b/2@1 1.50 1.20 sharded; tpc-b/2@16 1.00 1.00 sharded"
 	r := scorecardtest.Run(scorecardtest.Three()...)
 	if got := outline(Sweeps(r), "epoch"); got != want {
 		t.Errorf("the store stage: %s", got)
@@ -67,10 +67,15 @@ func TestSweepsUseTheRecordedDefaults(t *testing.T) {
 	}
 }
 
-func TestSweepKeepsItsRivals(t *testing.T) {
-	sweeps := Sweeps(namedRun("ycsb-a/ops=4 2 rwmutex=1 epoch=2 epoch-tsc=8; ycsb-a/ops=16 2 rwmutex=1 epoch=2"))
-	const want = "ycsb-a/2@4 1.00 0.50 epoch; ycsb-a/2@16 1.00 0.50 epoch | ycsb-a/2@4 8.00 8.00 rwmutex"
-	if got := outline(sweeps, "rwmutex") + " | " + outline(sweeps, "epoch-tsc"); got != want {
-		t.Error(got)
+// The rival is the best other design in the mean, although it is not in each case. It must have run all cases.
+func TestSweepHasOneRival(t *testing.T) {
+	r := namedRun("ycsb-a/ops=4 2 rwmutex=1 a=2 b=8 epoch=8 epoch-tsc=8; ycsb-a/ops=16 2 rwmutex=1.5 a=1 epoch=2 epoch-tsc=2")
+	for _, r.RanksByStore = range []bool{true, false} { // with a choice, and without
+		const want = "ycsb-a/2@4 1.00 0.50 a; ycsb-a/2@16 1.00 1.50 a | ycsb-a/2@4 8.00 4.00 a; ycsb-a/2@16 1.33 2.00 a"
+		if got := outline(Sweeps(r), "rwmutex") + " | " + outline(Sweeps(r), "epoch"); got != want {
+			t.Error(got)
+		}
 	}
+	r = namedRun("ycsb-a/ops=4 2 epoch=2 hekaton=2.02; ycsb-a/ops=16 2 epoch=2 hekaton=2.02")
+	says(t, outline(Sweeps(r), "epoch"), "0.99 hekaton") // the choice is not the fastest
 }

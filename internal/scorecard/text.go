@@ -7,27 +7,16 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/summary"
 	"xidlab/internal/format"
 )
 
-// The verdicts of an endurance run and of a failed check, and the text of a cell without a measurement.
+// The verdicts of an endurance run and of a check, and the text of a cell without a measurement.
 const (
 	Steady, Grows, Stalls, Undecided = "steady", "grows", "stalls", "undecided"
-	Violated                         = "VIOLATION"
+	Passed, Violated                 = "pass", "VIOLATION"
 	Missing                          = "-"
 
 	overloaded = "over" // the variant did not keep up with the offered rate
-)
-
-const (
-	textWidth = 100
-	nameWidth = 17
-	// otherLines is the most lines that the text has beside one for each variant. The sentences on
-	// work and xids come on top.
-	otherLines = 18
-	// keptCaveats are shown even if they do not fit. They are usually those about the check and the models.
-	keptCaveats = 2
 )
 
 // Verdict is the result of the variant's endurance run in one word.
@@ -45,7 +34,7 @@ func (l *Line) Verdict() string {
 	return Steady
 }
 
-// Heads names the cells of a line.
+// Heads names the cells of a line in the whole table.
 func (c *Card) Heads() []string {
 	heads := []string{"variant", "check"}
 	for _, s := range c.Columns() {
@@ -62,19 +51,13 @@ func (c *Card) Cells(l *Line) []string {
 	cells := []string{format.Line(l.Variant), l.checked()}
 	for _, setting := range c.Columns() {
 		s := l.Speedups[setting]
-		text := summary.Factor(s.Median)
-		if s.Unreliable {
-			text = "?" + text
+		if setting == Store && c.Swept() {
+			s.N = 0
 		}
-		if s.N == 0 || setting == Store && c.Swept() {
-			text = Missing
-		} else if !s.Short() && l.Variant != c.Baseline {
-			text += format.PlusMinus(s.Spread())
-		}
-		cells = append(cells, text)
+		cells = append(cells, c.cell(l, s))
 	}
 	if c.run.RanksByStore {
-		return slices.Concat(cells, []string{c.response(l)}, l.held(), []string{l.Verdict()})
+		return slices.Concat(cells, []string{c.response(l)}, l.peaks(), []string{l.Verdict()})
 	}
 	tail, longest, heap := Missing, Missing, Missing
 	if e := l.Endurance; e != nil {
@@ -103,8 +86,8 @@ func (c *Card) response(l *Line) string {
 	}
 }
 
-// held returns the peaks of the heap and of the horizon's lag in the endurance run.
-func (l *Line) held() []string {
+// peaks returns those of the heap and of the horizon's lag in the endurance run.
+func (l *Line) peaks() []string {
 	e := l.Endurance
 	if e == nil {
 		return []string{Missing, Missing}
@@ -124,7 +107,7 @@ func (l *Line) held() []string {
 func (c *Card) clients() string {
 	for _, row := range c.run.Clients {
 		if len(row.Responses) > 0 {
-			return fmt.Sprintf("p99: rough response time of %s, %s, %s commits/s.", row.Workload,
+			return fmt.Sprintf("p99: response time of %s, %s, %s commits/s; too noisy to rank by.", row.Workload,
 				format.Plural(row.Threads, "client"), format.Compact(int(row.Responses[0].Rate)))
 		}
 	}
@@ -180,67 +163,56 @@ func (c *Card) Legend() string {
 	if slices.ContainsFunc(c.Lines, func(l *Line) bool { return c.response(l) == overloaded }) {
 		rest = append(rest, overloaded+": overloaded; give a lower -rate.")
 	}
+	unreliable := func(s Speedup) bool { return s.Unreliable }
+	if slices.ContainsFunc(c.Lines, func(l *Line) bool { return l.disturbed || slices.ContainsFunc(l.Speedups[:], unreliable) }) {
+		rest = append(rest, unreliableMark)
+	}
 	first := []string{"check: violations in recorded operations.", c.Method(), "±: 95 % interval."}
 	return strings.Join(present(append(first, rest...)...), " ")
 }
 
-// Text returns the card for a terminal of 100 columns. Unless whole is set, it omits the caveats
-// that do not fit; see otherLines.
-func (c *Card) Text(whole bool) (text string) {
-	own := c.adoptable() // the sentences on work and xids displace no caveat
-	most := otherLines + max(len(c.Lines), 11) + lines(own.curve()) + lines(own.otherClass()+own.addPipeline())
-	for _, paragraph := range c.Recommendation() {
-		text += format.Paragraph("", 2, format.Line(paragraph))
+// Text returns the verdict, the short table and the warnings for a terminal.
+func (c *Card) Text() (text string) {
+	for _, p := range c.Recommendation() {
+		text += paragraph("", p)
 	}
-	text += "\n" + c.table() + "\n" + format.Paragraph("", 2, format.Line(c.Legend()))
-	for caveats, more := c.Caveats(), ""; ; caveats, more = caveats[:len(caveats)-1], " More with -details." {
-		all := text + format.Paragraph("Limits: ", 2, format.Line(strings.Join(caveats, " ")+more))
-		if whole || len(caveats) <= keptCaveats || strings.Count(all, "\n") <= most {
-			return all
+	if heads, rows := c.Table(); rows != nil {
+		text += "\n" + table(heads, rows) + paragraph("", c.Scope())
+	}
+	text += paragraph("", sentences(c.Disclaimer(), "More with -details."))
+	for i, warning := range c.Warnings() {
+		if i == 0 {
+			text += "\n"
 		}
+		text += paragraph("Warning: ", warning)
 	}
+	return text
 }
 
-func lines(paragraph string) int {
-	if paragraph == "" {
-		return 0
-	}
-	return strings.Count(format.Paragraph("", 2, paragraph), "\n")
-}
-
-// table aligns the lines. If the cells leave less room than usual, the gaps shrink first and
-// then the names.
-func (c *Card) table() string {
-	lay := func(name func(string) string) *format.Table {
-		t, heads := &format.Table{Align: "l" + strings.Repeat("r", len(c.Heads())-1)}, c.Heads()
-		t.Row(slices.Replace(heads, 0, 1, name(heads[0]))...)
+// Details returns the whole table with its legend, and the limits.
+func (c *Card) Details() (text string) {
+	if c.run.Scorecard {
+		var rows [][]string
 		for _, l := range c.Lines {
-			cells := c.Cells(l)
-			t.Row(slices.Replace(cells, 0, 1, name(cells[0]))...)
+			rows = append(rows, c.Cells(l))
 		}
-		return t
+		ratios, rest := c.Title()
+		text = paragraph("", ratios+" "+rest) + table(c.Heads(), rows) + paragraph("", c.Legend())
 	}
-	widths := lay(strings.Clone).Widths()
-	span := func(from, to, gap int) (n int) {
-		for _, w := range widths[from:to] {
-			n += w + gap
-		}
-		return n
-	}
-	names, all := min(widths[0], nameWidth), len(widths)
-	gap := min(max((textWidth-names-span(1, all, 0))/(all-1), 1), 4)
-	names = max(min(names, textWidth-span(1, all, gap)), 3)
-	t := lay(func(name string) string { return fmt.Sprintf("%-*s", names, shorten(name, names)) })
-	t.Gap = gap
-	speedups := "SPEED-UP over " + shorten(cmp.Or(format.Line(c.Baseline), "the baseline"), nameWidth)
-	last := 2 + len(c.Columns()) // the columns up to the last speed-up
-	return fmt.Sprintf("%*s  %*s\n%s", names+span(1, last, gap), speedups, span(last, all, gap)-2, c.load(), t)
+	return text + paragraph("", sentences(c.Limits()...))
 }
 
-// shorten keeps both ends of a long name, because related designs tend to differ in the suffix.
-func shorten(name string, width int) string {
-	if r, keep := []rune(name), (width-1)/2; len(r) > width {
-		return string(r[:keep]) + "…" + string(r[len(r)-keep:])
+func paragraph(label, text string) string {
+	if text == "" {
+		return ""
 	}
-	return name
+	return format.Paragraph(label, 2, format.Line(text))
+}
+
+func table(heads []string, rows [][]string) string {
+	t := format.Table{Align: "l" + strings.Repeat("r", len(heads)-1)}
+	for _, row := range append([][]string{heads}, rows...) {
+		t.Row(row...)
+	}
+	return t.String()
 }

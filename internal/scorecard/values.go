@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
@@ -21,34 +22,101 @@ import (
 // figure for [Store].
 func (c *Card) Swept() bool {
 	inStore := func(l *Line) bool { return l.Objection() == "" && l.rates[Store] != nil }
-	return c.facts.Swept != "" && c.ownMix && c.choice.leader() != nil && len(only(c.Lines, inStore)) > 1
+	return c.facts.Swept != "" && c.ownMix && !c.run.Partial && len(only(c.Lines, inStore)) > 1
 }
 
-// sweepVerdicts replaces the headline of such a run.
-func (c *Card) sweepVerdicts() string {
-	keys, among, limit := strings.Split(c.facts.Swept, ","), "", ""
+// rankValues returns a card for each value of the sweep, or else for each point of the curve over work.
+func (c *Card) rankValues() (cards []*Card) {
+	all, keys, facts := c.run.Work, []string{oltp.WorkKey}, c.facts
+	if c.Swept() {
+		all, keys = c.run.Rows, strings.Split(c.facts.Swept, ",")
+	}
+	facts.Swept = ""
+	labels, rows := byValue(all, keys)
+	for _, label := range labels {
+		part := *c.run
+		part.Stages = result.Stages{Checks: part.Checks, Endurance: part.Endurance, Choices: part.Choices,
+			RanksByStore: true, Facts: &facts}
+		if part.Rows, part.Store = nil, rows[label]; c.Swept() {
+			part.Rows, part.Store = rows[label], nil
+		}
+		failed := names(only(c.Lines, func(l *Line) bool { return l.Failed }))
+		cards = append(cards, ranking(&part, failed, label, c.record).adoptable())
+	}
+	return cards
+}
+
+// sweepOpening replaces the headline of a sweep.
+func (c *Card) sweepOpening() string {
+	if held := c.focus(); held != nil {
+		return held.headline()
+	}
+	text := "Choose by the value of " + format.List(strings.Split(c.facts.Swept, ","), "and")
 	if c.condition != "" {
-		among = ", among the designs for rows with commit timestamps and no xids"
+		text += ", among the designs for rows with commit timestamps and no xids"
 	}
-	if slices.Contains(keys, oltp.WorkKey) {
-		limit = CPULimit(c.run, mostThreads(c.cases[Store]))
-	}
-	named := func(part *result.Run, rows []result.Row) { part.Rows = rows }
-	opening := "Choose by the value of " + format.List(keys, "and") + among + "."
-	return strings.Join(present(opening, c.verdicts(c.run.Rows, keys, named), limit), " ")
+	return text + " (measured on " + c.cpus(c.cases[Store]) + ")."
 }
 
-// curve says how the gain depends on the CPU time of a transaction, if the run has measured that.
-func (c *Card) curve() string {
-	m := rank.New(storeRun(c.run, c.run.Work))
-	if m == nil || c.choice.leader() == nil {
-		return ""
+// verdicts returns a sentence for each value.
+func (c *Card) verdicts() (list []string) {
+	for _, part := range c.values() {
+		list = append(list, "At "+part.at+", "+part.verdictOver(part.Line(c.Baseline))+".")
 	}
-	staged := func(part *result.Run, rows []result.Row) { part.Rows, part.Store = nil, rows }
-	cases := m.Cases(m.Ends()...)
-	return fmt.Sprintf("The gain depends on work, the CPU time of your transactions, here added to %s on %s. %s %s",
-		cases[0].Row.Workload, threadsOf(cases, "worker"), c.verdicts(c.run.Work, []string{oltp.WorkKey}, staged),
-		CPULimit(c.run, mostThreads(cases)))
+	return list
+}
+
+// typicalWork is the point of the curve that the headline quotes. A short transaction of Badger takes so long.
+const typicalWork = 20 * time.Microsecond
+
+// withWork returns the speed-up of l at that point. Its N is 0 if the curve lacks l or the baseline.
+func (c *Card) withWork(l *Line) Speedup {
+	for _, p := range c.curveOf(l) {
+		if ns, _ := parameter.Number(p.Value); ns == float64(typicalWork) {
+			return p.OverBaseline
+		}
+	}
+	return Speedup{}
+}
+
+// curveOf returns the speed-ups of l at each value of work.
+func (c *Card) curveOf(l *Line) (points []Point) {
+	if c.Swept() {
+		return nil
+	}
+	for _, part := range c.values() {
+		if s := part.speedup(part.Line(l.Variant)); s.N > 0 && part.Baseline == c.Baseline {
+			value, _ := part.cases[Store][0].Row.Param(oltp.WorkKey)
+			points = append(points, Point{Variant: l.Variant, Line: l.Variant, Value: cmp.Or(value, "0"), OverBaseline: s})
+		}
+	}
+	return points
+}
+
+const mostCurves = 4 // more lines would hide each other
+
+// Curve returns the speed-ups that the headline quotes at each value of work, and the cases whose mean they are. The
+// choice and the user's designs come first. The sweep has no points if the run has no such curve.
+func (c *Card) Curve() (w Sweep, cases string) {
+	standings := c.Standings()
+	unmarked := func(s Standing) bool { return !s.Marked }
+	marked := slices.DeleteFunc(slices.Clone(standings), unmarked)
+	lines := 0
+	for _, s := range append(marked, slices.DeleteFunc(standings, func(s Standing) bool { return s.Marked })...) {
+		if points := c.curveOf(s.Line); s.Variant != c.Baseline && len(points) > 0 && lines < mostCurves {
+			w.Points, lines = append(w.Points, points...), lines+1
+		}
+	}
+	if lines == 0 {
+		return Sweep{}, ""
+	}
+	first := c.values()[0].cases[Store]
+	w.Key, w.Baseline, w.Row = oltp.WorkKey, c.Baseline, first[len(first)-1].Row
+	for _, row := range c.run.Work {
+		percent, _ := row.Metric("write-conflicts-percent")
+		w.Conflicts = max(w.Conflicts, percent)
+	}
+	return w, w.Row.Workload + " on " + threadsOf(first, "worker")
 }
 
 func mostThreads(cases []rank.Case) (most int) {
@@ -58,36 +126,28 @@ func mostThreads(cases []rank.Case) (most int) {
 	return most
 }
 
+// busyCPUs returns how many CPUs so many threads could use in r.
+func busyCPUs(r *result.Run, threads int) int { return min(threads, cmp.Or(rank.CPUs(r), threads)) }
+
 // CPULimit qualifies a curve over work on at most so many threads. With more CPUs, a lock can limit longer
 // transactions too.
 func CPULimit(r *result.Run, threads int) string {
-	return "This curve holds for " + format.Plural(min(threads, cmp.Or(rank.CPUs(r), threads)), "CPU") + "."
+	return "This curve holds for " + format.Plural(busyCPUs(r, threads), "CPU") + "."
 }
 
-// verdicts ranks the rows of each value of the keys. put gives a run these rows.
-func (c *Card) verdicts(all []result.Row, keys []string, put func(*result.Run, []result.Row)) string {
-	var sentences []string
-	facts, base := c.facts, c.reference()
-	facts.Swept = ""
-	labels, rows := byValue(all, keys)
-	for i, label := range labels {
-		part := *c.run
-		part.Stages = result.Stages{Checks: part.Checks, Endurance: part.Endurance, RanksByStore: true, Facts: &facts}
-		put(&part, rows[label])
-		at := Ranking(&part, names(only(c.Lines, func(l *Line) bool { return l.Failed }))).adoptable()
-		sentences = append(sentences, "At "+label+", "+at.verdictOver(at.Line(base), i == 0)+".")
+// times words a speed-up with its interval, as in "1.20× (±5%)".
+func (s Speedup) times() string {
+	var remarks []string
+	if !s.Short() {
+		remarks = append(remarks, format.PlusMinus(s.Spread()))
 	}
-	return strings.Join(sentences, " ")
-}
-
-// reference returns the variant over which all values give their gain. It is the first engine of the user's, if
-// another design of that class could replace it, and otherwise the baseline.
-func (c *Card) reference() string {
-	measured := only(c.rivals(), func(l *Line) bool { return l.rates[Store] != nil })
-	if i := slices.IndexFunc(measured, (*Line).isUsersEngine); i >= 0 && len(measured) > 1 {
-		return measured[i].Variant
+	if s.Unreliable {
+		remarks = append(remarks, "unreliable")
 	}
-	return c.Baseline
+	if remarks == nil {
+		return summary.Factor(s.Median) + "×"
+	}
+	return summary.Factor(s.Median) + "× (" + strings.Join(remarks, ", ") + ")"
 }
 
 // byValue groups the rows of the store by their values of the keys, under labels such as "work=20us". If the values
@@ -120,9 +180,8 @@ func byValue(all []result.Row, keys []string) (labels []string, rows map[string]
 	return labels, rows
 }
 
-// verdictOver returns the choice in one clause, with the gain of the best other variant over base. Only the first
-// verdict names base.
-func (c *Card) verdictOver(base *Line, first bool) string {
+// verdictOver returns the choice in one clause, with the gain of the best other variant over base.
+func (c *Card) verdictOver(base *Line) string {
 	others := only(c.rivals(), func(l *Line) bool { return l != base && l.rates[Store] != nil })
 	ch := c.choose(others)
 	best := ch.leader()
@@ -130,13 +189,7 @@ func (c *Card) verdictOver(base *Line, first bool) string {
 		return "no two variants can be compared"
 	}
 	ratio := best.Over(base, Store)
-	gain := summary.Factor(ratio.Median) + "×"
-	if first {
-		gain += " the throughput of " + base.Variant
-	}
-	if !ratio.Short() {
-		gain += " (" + summary.Factor(ratio.Lo) + " to " + summary.Factor(ratio.Hi) + ")"
-	}
+	gain := Speedup{ratio, best.Speedups[Store].Unreliable}.times() + " the throughput of " + base.Variant
 	if other := c.bestWithXids(); c.condition != "" && other != nil && other != base && other.Over(base, Store).N > 0 {
 		gain += "; " + other.Variant + " has " + summary.Factor(other.Over(base, Store).Median) + "×"
 	}

@@ -40,16 +40,15 @@ func TestUsersClassComesFirst(t *testing.T) {
 	for speeds, want := range map[string]string{
 		"stamps=1 pipeline=2 epoch=3 hekaton=4": "Choose pipeline" + opening + "it has 2.00× the throughput of stamps|" +
 			"epoch has 1.50× the throughput of pipeline and more features, but needs xids in the rows.|!choose epoch",
-		"stamps=3 pipeline=2 epoch=3": "Choose stamps" + opening + "it has 1.50× the throughput of pipeline|" +
+		"stamps=3 pipeline=2 epoch=3": "Choose stamps" + opening + "pipeline has 0.67× the throughput of stamps|" +
 			"!add pipeline|!more features",
-		"stamps=2 pipeline=2 epoch=9":   "Choose stamps or pipeline" + opening + "they tie|!No winner",
+		"stamps=2 pipeline=2 epoch=9":   "Choose stamps or pipeline" + opening + "|stamps and pipeline tie|!No winner",
 		"stamps=1 pipeline=2":           "Choose pipeline" + opening + "|!needs xids",
 		"stamps=1 pipeline=2 hekaton=3": "hekaton has 1.50× the throughput of pipeline, but needs xids",
-		"stamps=1 epoch=3":              "Choose stamps" + opening + "no other such design|add pipeline|epoch has 3.00×",
-		"rwmutex=1 pipeline=2 epoch=4": "Choose epoch: |epoch needs xids in the rows. If yours have only commit " +
-			"timestamps, choose pipeline, which has 0.50× the throughput of epoch.",
-		"rwmutex=1 pipeline=4 epoch=2": "Choose pipeline: it is the fastest|!needs xids",
-		"rwmutex=1 epoch=2":            "Choose epoch: |!xids",
+		"stamps=1 epoch=3":              "Choose stamps if your rows|(no other such design|add pipeline|epoch has 3.00×",
+		"rwmutex=1 pipeline=2 epoch=4":  "Choose epoch: |epoch needs xids in the rows; without them, choose pipeline.",
+		"rwmutex=1 pipeline=4 epoch=2":  "Choose pipeline: it has 4.00×|!needs xids",
+		"rwmutex=1 epoch=2":             "Choose epoch: |!xids",
 	} {
 		text := answer(ownMixRun("ycsb-a 2 "+speeds, ""))
 		if says(t, text, want); !strings.HasPrefix(text, "Choose ") {
@@ -57,10 +56,10 @@ func TestUsersClassComesFirst(t *testing.T) {
 		}
 	}
 	r := ownMixRun("ycsb-a 2 stamps=9 pipeline=2 epoch=3; ycsb-b 2 stamps=9 pipeline=1 epoch=3", "")
-	says(t, answer(r), "the worst case of stamps is ycsb-a on 2 workers, with 4.50× the throughput of pipeline")
+	says(t, answer(r), "At worst, stamps has 4.50× the throughput of pipeline (ycsb-a on 2 workers).")
 	failed := func(variants ...string) string { return strings.Join(Ranking(r, variants).Recommendation(), " ") }
 	r.Checks = []result.Check{{Variant: "stamps"}, {Variant: "pipeline"}}
-	says(t, failed("stamps"), "Choose pipeline"+opening+"no other|!add pipeline|stamps violates the contract")
+	says(t, failed("stamps"), "Choose pipeline if your rows|(no other|!add pipeline|stamps violates the contract")
 	says(t, failed("stamps", "pipeline"), "Only epoch is left|epoch needs xids in the rows.|!choose pipeline")
 }
 
@@ -79,12 +78,12 @@ func TestEachValueHasAVerdict(t *testing.T) {
 		"ycsb-a/work=20us 1 rwmutex=1 sharded=0.5 epoch=1.04; ycsb-a/work=1ms 1 rwmutex=2 sharded=0.5 epoch=1"
 	r := ownMixRun(sweep, "work")
 	r.Rows = append(r.Rows, rows("txn 1 rwmutex=1 epoch=1")...)
-	says(t, answer(r), "Choose by the value of work. "+
-		"At work=0, choose epoch, with 4.00× the throughput of rwmutex (4.00 to 4.00). "+
-		"At work=5us, choose sharded or epoch; the first has 2.00× (2.00 to 2.00). "+
-		"At work=20us, epoch has no clear lead, with 1.04× (1.04 to 1.04). "+
-		"At work=1ms, choose rwmutex, since epoch has only 0.50× (0.50 to 0.50). "+
-		"This curve holds for 1 CPU.|!mean|!worst case|!xids")
+	says(t, answer(r), "Choose by the value of work (measured on 1 CPU). "+
+		"At work=0, choose epoch, with 4.00× (±0%) the throughput of rwmutex. "+
+		"At work=5us, choose sharded or epoch; the first has 2.00× (±0%) the throughput of rwmutex. "+
+		"At work=20us, epoch has no clear lead, with 1.04× (±0%) the throughput of rwmutex. "+
+		"At work=1ms, choose rwmutex, since epoch has only 0.50× (±0%) the throughput of rwmutex."+
+		"|!mean|!At worst|!xids|!Longer transactions")
 	says(t, summary.New(r).Text(nil), "!mean")
 	r.Scorecard = true
 	if c := New(r, nil); c.Cells(c.Line("epoch"))[4] != Missing || r.StoreRun().About().Swept != "" {
@@ -92,7 +91,7 @@ func TestEachValueHasAVerdict(t *testing.T) {
 	}
 
 	stored := ownMixRun(sweep, "")
-	says(t, answer(stored), "Choose epoch: it is the fastest in the mean of 4 workloads")
+	says(t, answer(stored), "Choose epoch: |in the mean of 4 workloads")
 	says(t, summary.New(stored).Text(nil), "geometric mean")
 
 	r = ownMixRun("ycsb-a 2 rwmutex=1 epoch=4; tpc-b 2 rwmutex=1 epoch=3; ycsb-a/work=1us 2 rwmutex=1 epoch=2", "work")
@@ -125,11 +124,14 @@ func TestValuesRespectObjections(t *testing.T) {
 func TestValuesStayInTheUsersClass(t *testing.T) {
 	r := ownMixRun("ycsb-a/ops=1 2 rwmutex=2 stamps=1 pipeline=3 epoch=9; "+
 		"ycsb-a/ops=2 2 rwmutex=2 stamps=6 pipeline=3 epoch=9", "ops")
-	says(t, answer(r), "among the designs for rows with commit timestamps and no xids. "+
-		"At ops=1, choose pipeline, with 3.00× the throughput of stamps (3.00 to 3.00); epoch has 9.00×. "+
-		"At ops=2, choose stamps, since pipeline has only 0.50× (0.50 to 0.50); epoch has 1.50×. "+
-		"All variants but stamps and pipeline need xids in the rows.|!curve|!add pipeline")
-	says(t, answer(r.Without([]string{"pipeline"})), "At ops=1, choose stamps, with 0.50× the throughput of rwmutex|"+
+	says(t, answer(r), "At ops=1, choose pipeline, with 1.50× (±0%) the throughput of rwmutex|give -baseline stamps.")
+	named := ownMixRun("mix 2 epoch=1", "ops")
+	named.Rows, named.Facts.Baseline = r.Rows, "stamps"
+	says(t, answer(named), "among the designs for rows with commit timestamps and no xids (measured on 2 CPUs). "+
+		"At ops=1, choose pipeline, with 3.00× (±0%) the throughput of stamps; epoch has 9.00×. "+
+		"At ops=2, choose stamps, since pipeline has only 0.50× (±0%) the throughput of stamps; epoch has 1.50×.|"+
+		"All variants but stamps and pipeline need xids in the rows.|!-baseline|!add pipeline")
+	says(t, answer(r.Without([]string{"pipeline"})), "At ops=1, choose stamps, with 0.50× (±0%)|"+
 		"add pipeline to -variant")
 	r.Designs[len(designs)].Facts.Adapted = true
 	says(t, answer(r), "Your engine replaces the built-in pipeline|!add pipeline")
@@ -139,17 +141,13 @@ func TestCurveOverWork(t *testing.T) {
 	r := withClasses(namedRun("txn 2 rwmutex=1 epoch=1"))
 	r.Scorecard, r.Facts.Named, r.Facts.Procs = true, false, 6
 	r.Store = storeRows("ycsb-a 2 rwmutex=1 epoch=3")
-	r.Caveats = slices.Repeat([]string{strings.Repeat("A caveat. ", 10)}, 30)
-	caveats := func() int { return strings.Count(New(r, nil).Text(false), "caveat.") }
-	without := caveats()
+	says(t, answer(r), "Longer transactions shrink the difference|!more work")
 	r.Work = storeRows("ycsb-a/work=0 2 rwmutex=1 epoch=2; ycsb-a/work=0 256 rwmutex=1 epoch=8; " +
 		"ycsb-a/work=20us 2 rwmutex=1 epoch=1,1.2; ycsb-a/work=20us 256 rwmutex=1 epoch=1,1.2")
-	says(t, answer(r), "Choose epoch: it is the fastest in the store, with 3.00×|added to ycsb-a on 2 and 256 workers. "+
-		"At work=0, choose epoch, with 4.00× the throughput of rwmutex|At work=20us, epoch has no clear lead|"+
-		"This curve holds for 6 CPUs.")
-	if with := caveats(); with != without {
-		t.Errorf("the curve leaves %d of %d caveats", with, without)
-	}
+	says(t, answer(r), "Choose epoch: it has 3.00× the throughput of rwmutex when a transaction takes 670 ns, "+
+		"and 1.10× (±10%) with 20 µs more work.|!Longer transactions")
+	says(t, flatText(r), "added to ycsb-a on 2 and 256 workers. At work=0, choose epoch, with 4.00×|"+
+		"At work=20us, epoch has no clear lead|This curve holds for 6 CPUs.")
 	if got := outline(Sweeps(r), "epoch"); !strings.Contains(got, "ycsb-a/256@0 8.00") {
 		t.Errorf("the plot has %s", got)
 	}

@@ -73,7 +73,7 @@ func TestRun(t *testing.T) {
 	if want := 3 + 3*len(variants.All); len(r.Rows) != want {
 		t.Errorf("%d rows, want %d", len(r.Rows), want)
 	}
-	want := []string{"throughput-txn", "throughput-txn-snapshot", "cost-txn-snapshot", "overview"}
+	want := []string{"throughput-txn", "throughput-txn-snapshot", "cost-txn-snapshot", "overview", "scorecard"}
 	if pin.ProcessUsage().CPU != pin.Unknown { // only Linux reports the CPU time
 		want = append(want, "corun")
 	}

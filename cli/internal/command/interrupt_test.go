@@ -68,5 +68,5 @@ func interrupt(t *testing.T, sig syscall.Signal) {
 	if !r.Partial || len(r.Rows) == 0 {
 		t.Errorf("partial %v, %d rows; want some", r.Partial, len(r.Rows))
 	}
-	contains(t, stdout, "partial")
+	contains(t, stdout, "the run is incomplete")
 }

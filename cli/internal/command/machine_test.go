@@ -82,7 +82,7 @@ func TestEveryStageKeepsTheLimits(t *testing.T) {
 func TestLimitsInTheOutput(t *testing.T) {
 	dir, inv := t.TempDir(), limitedServer(map[string]bool{})
 	inv.Confine = func([]int) (func(), error) { return nil, errors.ErrUnsupported }
-	args := strings.Fields("run -variant epoch -workload txn -endure 5s -check=false -plots=false -cpus 0-7 -o")
+	args := strings.Fields("run -variant epoch -workload txn -endure 5s -check=false -plots=false -details -cpus 0-7 -o")
 	code, out, log := inv.capture(t.Context(), append(args, dir)...)
 	files, _ := filepath.Glob(filepath.Join(dir, inv.ThisMachine().Fingerprint(), "*.json"))
 	if code != exit.OK || len(files) != 1 {

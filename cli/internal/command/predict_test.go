@@ -107,7 +107,7 @@ func TestPredictedFailure(t *testing.T) {
 	contains(t, out+log, "FAILED: sharded on rollback", "rollback: predicted", "lost a commit")
 	succeed(t, strings.Fields("predict -variant sharded -workload txn -plots=false")...) // another workload resolves nothing
 	out, _ = succeed(t, strings.Fields(oneSample+"-variant sharded,epoch -workload txn -plots=false")...)
-	contains(t, out, "Excluded for failing a correctness check: sharded")
+	contains(t, out, "Not recommended: sharded violates the contract")
 }
 
 func TestValidate(t *testing.T) {

@@ -23,7 +23,7 @@ func TestRunRecordsFacts(t *testing.T) {
 	dir := t.TempDir()
 	expect := withRivals(t, variants.Variant{Name: "engine", New: enginetest.Options{}.New},
 		variants.Variant{Name: "epoch-mine", New: func() core.Manager { return struct{ guardsOnly }{rwmutex.New()} }})
-	expect(oneSample+"-plots=false -o "+dir+" -workload ycsb-b/rows=1000,pgbench-mixed "+
+	expect(oneSample+"-plots=false -details -o "+dir+" -workload ycsb-b/rows=1000,pgbench-mixed "+
 		"-variant sharded/shards=4,epoch-tsc,osic,engine,epoch-mine", 0,
 		"epoch-mine cannot do savepoints, unique keys, pins, recovery or serializable transactions.",
 		"engine ran only through sessions", "osic cannot do Status, savepoints, unique keys, shared snapshots, pins")

@@ -132,5 +132,5 @@ func TestResumeInTheFinal(t *testing.T) {
 			t.Errorf("%s: want single commits at one rate, got %+v", row.Name(), row.Responses)
 		}
 	}
-	contains(t, strings.Join(strings.Fields(out), " "), "THE FINAL", "The 95 % interval is", "64 clients, 2000 commits/s")
+	contains(t, strings.Join(strings.Fields(out), " "), "THE FINAL", "speed-up over rwmutex", "64 clients, 2000 commits/s")
 }

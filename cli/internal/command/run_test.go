@@ -17,13 +17,13 @@ import (
 )
 
 //ci:skip fallbacks -- It mostly draws or plans.
-func TestRunEndsInAnAnswer(t *testing.T) {
+func TestRunBeginsWithAnAnswer(t *testing.T) {
 	dir := t.TempDir()
 	out, log := succeed(t, brief(dir, "-threads", "1,2", "-slices", "1", "-variant", "rwmutex,epoch")...)
-	contains(t, out, "SPEED-UP over rwmutex", "geometric mean of 11", workloads.BuiltinTrace, "Limits:")
-	if n := strings.Count(log+out, "\n"); n > 60-len([]string{"plots", "open", "report"}) ||
-		!strings.HasPrefix(log, "Expected duration: ") {
-		t.Errorf("%d lines:\n%s%s", n, log, out)
+	contains(t, out, "speed-up over rwmutex", "ops/s", "Warning: The ranking uses microbenchmarks")
+	if first, _, _ := strings.Cut(out, "\n"); !strings.Contains(first, "× the throughput of rwmutex") ||
+		strings.Contains(out, workloads.BuiltinTrace) || !strings.HasPrefix(log, "Expected duration: ") {
+		t.Errorf("want the verdict first, and no details:\n%s%s", log, out)
 	}
 
 	first := resultFile(t, dir)
@@ -31,9 +31,10 @@ func TestRunEndsInAnAnswer(t *testing.T) {
 	testfile.Write(t, damaged, "{")
 	out, log = succeed(t, brief(dir, "-workload", "autocommit", "-variant", "rwmutex,epoch", "-plots")...)
 	_, page, _ := strings.Cut(out, "\nreport   ")
-	contains(t, testfile.Read(t, strings.TrimSpace(page)), "<svg", "</html>")
-	contains(t, out, "Speed-up over rwmutex", "1 THREAD")
-	contains(t, out, "\nopen     "+strings.TrimSuffix(page, ".html\n")+"-overview.svg\n")
+	page, _, _ = strings.Cut(page, "\n")
+	contains(t, testfile.Read(t, page), "<svg", "</html>")
+	contains(t, out, "speed-up over rwmutex", "on autocommit at 1 thread")
+	contains(t, out, "\nplot     "+strings.TrimSuffix(page, ".html")+"-scorecard.svg\n")
 	contains(t, log, "left out of the report", damaged)
 	if _, err := os.Stat(base.PlotBase(first) + ".html"); err == nil {
 		t.Error("-plots=false wrote a report")

@@ -32,13 +32,14 @@ func TestRunWithSessionsOnly(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect := withRivals(t)
 	const run = oneSample + "-plots=false -variant rwmutex,hekaton "
-	out := expect(run+"-endure 0 -rows 1000", exit.OK, " leads in the store", "hekaton cannot do Status", "geometric mean of 11")
+	out := expect(run+"-endure 0 -rows 1000 -details", exit.OK, " leads: ", "hekaton cannot do Status",
+		"geometric mean of 11")
 	if !regexp.MustCompile(`hekaton +- +- +\??\d\S+ +\??\d\S+ +\??\d`).MatchString(out) || strings.Contains(out, "does not run") {
 		t.Errorf("want dashes for the check and alone, and no note for each workload:\n%s", out)
 	}
-	expect(run+"-workload session-txn", exit.OK, "hekaton cannot do Status")
-	expect(run+"-workload txn,session-txn", exit.OK, "Skipped for hekaton: every workload with plain calls",
-		" on session-txn at 1 thread", "The ranking leaves out txn.")
+	expect(run+"-workload session-txn", exit.OK, "hekaton lacks recovery")
+	expect(run+"-workload txn,session-txn -details", exit.OK, "Skipped for hekaton: every workload with plain calls")
+	expect(run+"-workload txn,session-txn", exit.OK, " on session-txn at 1 thread", "The ranking leaves out txn.")
 	expect(oneSample+"-variant osic -workload txn", exit.Usage, "osic offers only sessions, but every chosen workload makes plain calls")
 }
 

@@ -27,7 +27,7 @@ func TestOneWriter(t *testing.T) {
 	expect("check -variant one,plain -duration 2s -threads 3 -gc calm -workload stress/sessions-only,session-guarded",
 		exit.OK, "one: conformance suite: 4 passed", "plain: conformance suite: 2 passed", "PASS")
 	out := expect(oneSample+"-plots=false -variant rwmutex,one -threads 2 "+
-		"-workload session-txn -store -rows 1000 -endure 100ms",
+		"-workload session-txn -store -rows 1000 -endure 100ms -details",
 		exit.OK, "one allows one writer")
 	if !regexp.MustCompile(`\none +- +- +- +\??\d\S+ +\??\d\S+ .* MiB`).MatchString(out) {
 		t.Errorf("want figures for sessions, store and endurance:\n%s", out)
@@ -38,7 +38,7 @@ func TestLimitKeepsTheOthersRanked(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect := withRivals(t, limitedTo("two", 2))
 	const run = oneSample + "-plots=false -variant rwmutex,epoch,two -threads 1,3 -workload txn,session-txn"
-	expect(run, exit.OK, "The mean leaves out two.", "ranking needs")
+	expect(run, exit.OK, "There is no speed-up for two", "ranking needs")
 	expect(run+" -endure 100ms", exit.OK, "when measured alone and with sessions", "two lacks room")
 }
 
@@ -47,7 +47,7 @@ func TestTraceOnSessionsOnly(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect := withRivals(t)
 	out := expect(oneSample+"-plots=false -variant rwmutex,osic -workload pgbench-mixed", exit.OK,
-		"pgbench-mixed-reduced has no savepoints", "only in its reduced form")
+		"pgbench-mixed-reduced has no savepoints", "on pgbench-mixed-reduced at")
 	if !regexp.MustCompile(`\npgbench-mixed +\??\d\S+ +-\s+pgbench-mixed-reduced +\??\d\S+ +\??\d`).MatchString(out) {
 		t.Errorf("want the full trace for rwmutex, and the reduced one for both:\n%s", out)
 	}

@@ -56,7 +56,7 @@ func TestScaleCheckInVerdicts(t *testing.T) {
 	const check, run = "check -clock counter -quick ", oneSample + "-plots=false -check -workload "
 	inv.says(t, check, exit.OK,
 		"nor with 256 workers, 7 open readers and a reader 1 commits old. WARNING for rwmutex: no room")
-	inv.says(t, run+"ycsb-c/rows=1k/workers=300", exit.OK,
+	inv.says(t, run+"ycsb-c/rows=1k/workers=300 -details", exit.OK,
 		"nor with 300 workers, 7 open readers and a reader 3 commits old", "WARNING for sharded: no room")
 	if total != 17*time.Second {
 		t.Errorf("the checks got %v", total)
@@ -74,7 +74,7 @@ func TestScaleCheckInVerdicts(t *testing.T) {
 		}
 	}
 	inv.says(t, check+"-variant sharded -save results", exit.Failed, "wrong in mine.go", "FAIL: contract violation")
-	inv.says(t, "report", exit.OK, "Excluded")
+	inv.says(t, "report", exit.OK, "sharded violates the contract")
 	inv.says(t, check+"-variant sharded -save saved", exit.Failed)
 	contains(t, strings.Join(strings.Fields(testfile.Read(t, resultFile(t, "saved"))), ""),
 		fmt.Sprint(`"workers":256,"readers":7,"reader_age":`, found.Age), "sharded:noroom")

@@ -8,6 +8,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 	"xidlab/internal/scorecard"
@@ -36,9 +37,9 @@ func (c *record) noteIf(applies bool, note string) {
 	}
 }
 
-// records returns those of all stages, in the order of a run.
+// records returns those of all stages, in the order of a run. The memory of a long reader comes first.
 func records(r *result.Run) []record {
-	list := slices.Concat(checks(r), endurance(r), throughputs("workloads", r), responses("responses", r))
+	list := slices.Concat(memory(r), checks(r), endurance(r), throughputs("workloads", r), responses("responses", r))
 	for _, stage := range result.StoreStages() {
 		if stage.Responses {
 			list = append(list, responses(stage.Name, stage.Of(r))...)
@@ -86,6 +87,21 @@ func parameters(name string, specs []parameter.Spec, others map[string]string) m
 		all[key] = value
 	}
 	return all
+}
+
+// memory returns what each long reader costs.
+func memory(r *result.Run) (list []record) {
+	for _, row := range r.Measured() {
+		for _, m := range [][2]string{{scorecard.HeapGrowth, "MiB of heap growth"}, {oltp.RetainedVersions, "old versions"}} {
+			if x, ok := row.Metric(m[0]); ok {
+				c := recordOf("memory", row)
+				c.unit, c.value = m[1], single(x)
+				c.noteIf(slices.ContainsFunc(row.Slices, func(s result.Slice) bool { return s.Capped }), "capped")
+				list = append(list, c)
+			}
+		}
+	}
+	return list
 }
 
 func checks(r *result.Run) (list []record) {

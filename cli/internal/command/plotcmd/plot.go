@@ -23,7 +23,7 @@ import (
 )
 
 // plotFlags are the flags of xbench plot.
-type plotFlags struct{ out, kinds, variant, mode string }
+type plotFlags struct{ out, kinds, variant, mode, baseline string }
 
 func (f *plotFlags) selects() bool { return f.variant != "" || f.mode != "" }
 
@@ -35,6 +35,7 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs.StringVar(&f.kinds, "kind", "", "draw only these, separated by commas: `NAMES` of kinds, or of plots such as\n"+
 		"\tthroughput-txn or throughput-txn-log (default: all kinds, and print the tables)")
 	fs.StringVar(&f.variant, "variant", "", "only these variants of the run, `NAME,...`")
+	base.DefineBaseline(fs, &f.baseline, "that of the run")
 	fs.StringVar(&f.mode, "mode", "", "only one `MODE` of the run, such as headline, unpinned or pinned/gc=off")
 	c := &ffcli.Command{
 		Name: "plot", ShortUsage: "xbench plot [flags] [RESULT...]",
@@ -51,6 +52,7 @@ EXAMPLES
   xbench plot
   xbench plot results/*/20260102T030405Z.json -o plots
   xbench plot -kind horizon,memory -o plots
+  xbench plot -kind scorecard -baseline procarray -o gain.png
   xbench plot -kind sweep-shards -o slide.pdf
   xbench plot -kind throughput-txn -variant rwmutex,epoch -mode unpinned -o slide.png
   xbench plot -o table.csv
@@ -80,6 +82,8 @@ EXIT CODES
 		switch ext := f.extension(); {
 		case f.out == "" && f.selects():
 			return exit.UsageError(errors.New("-variant and -mode would overwrite the plots of the whole run: give -o"))
+		case f.out == "" && f.baseline != "":
+			return exit.UsageError(errors.New("-baseline would overwrite the plots of the run: give -o"))
 		case ext == ".csv":
 			return f.writeTable(inv, runs)
 		case plot.IsFile(ext):
@@ -249,7 +253,7 @@ func (f *plotFlags) load(files []string) (runs []*result.Run, err error) {
 		}
 		runs = append(runs, r)
 	}
-	return runs, nil
+	return runs, base.SetBaseline(f.baseline, runs...)
 }
 
 // baseIn is base.PlotBase in a folder, which it makes; beside the file if it is "".

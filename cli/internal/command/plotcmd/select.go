@@ -66,7 +66,8 @@ func onlyVariants(r *result.Run, list string) (*result.Run, error) {
 		}
 		others = slices.DeleteFunc(others, selected)
 	}
-	part := *r.Without(others)
+	part, facts := *r.Without(others), r.About()
+	facts.OwnVariants, part.Facts = true, &facts
 	part.Checks = slices.DeleteFunc(slices.Clone(r.Checks), func(c result.Check) bool {
 		return slices.Contains(others, c.Variant)
 	})
@@ -83,6 +84,9 @@ func onlyMode(r *result.Run, mode string) (*result.Run, error) {
 		return strings.FieldsFunc(s, func(c rune) bool { return strings.ContainsRune("/=, ", c) })
 	}
 	part, found, known := *r, mode == headlineMode, []string{headlineMode}
+	if mode != headlineMode {
+		part.Choices = nil // they rest on other samples
+	}
 	for _, rows := range stagesOf(&part) {
 		var best *result.Row
 		for _, row := range (&result.Run{Rows: *rows}).Measured() {

@@ -15,6 +15,8 @@ import (
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/report"
+	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // paperDir is where the results behind the paper lie.
@@ -23,8 +25,10 @@ const paperDir = base.ResultsDir + "/paper"
 func Command(inv *base.Invocation) *ffcli.Command {
 	fs := flagset.New("report", &inv.Help)
 	out := fs.String("o", "report.html", "write the report to `FILE`, ending in .html or .md")
+	var baseline string
+	base.DefineBaseline(fs, &baseline, "that of the run")
 	c := &ffcli.Command{
-		Name: "report", ShortUsage: "xbench report [-o FILE] [RESULTS...]", ShortHelp: "Write a report with a recommendation, plots and trade-offs.",
+		Name: "report", ShortUsage: "xbench report [flags] [RESULTS...]", ShortHelp: "Write a report with a recommendation, plots and trade-offs.",
 		LongHelp: `RESULTS are files written by xbench run or by another command with -save, or folders
 of them. From a folder, the newest file of each kind and variant is used. All runs must
 come from one machine. The default is the folder of the newest run under ` + base.ResultsDir + `, or else
@@ -61,10 +65,16 @@ EXIT CODES
 		if err != nil {
 			return exit.UsageError(err)
 		}
+		var runs []*result.Run
+		var designs result.Designs
 		for _, f := range files {
 			if f.Run != nil {
+				runs, designs = append(runs, f.Run), append(designs, f.Run.Designs...)
 				_, _ = inv.WithParameters(inv.Variants, f.Run.Variants()) // an unknown variant only lacks its trade-offs
 			}
+		}
+		if err := base.SetBaseline(baseline, runs...); err != nil {
+			return exit.UsageError(err)
 		}
 		r, err := report.New(files, report.Options{Variants: base.Described(inv.Known())})
 		if err != nil {
@@ -73,8 +83,13 @@ EXIT CODES
 		if err := base.WriteFile(*out, func(w io.Writer) error { return write(w, r) }); err != nil {
 			return exit.EnvironmentError(err)
 		}
+		var said []string
 		for _, a := range slices.Concat(r.Answer, r.Caveats) {
+			said = append(said, a.Plain())
 			fmt.Fprintln(inv.Out, a.Plain())
+		}
+		for _, note := range format.Unsaid(designs.ModelNote(r.Variants), said) {
+			fmt.Fprintln(inv.Out, note)
 		}
 		_, err = fmt.Fprintln(inv.Out, "\nreport   "+*out)
 		return err

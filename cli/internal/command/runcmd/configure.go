@@ -65,7 +65,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if cfg.Rates != nil && cfg.Paced {
 		return nil, exit.UsageError(errors.New("-rate and -pace both set the request rate: leave one of them out"))
 	}
-	variant := f.variant
+	variant := f.variants()
 	if f.costs {
 		if err := costsAlone(f); err != nil {
 			return nil, exit.UsageError(err)
@@ -78,6 +78,14 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	}
 	chosen = inv.Resolved(chosen)
 	cfg.Variants = base.Measured(chosen)
+	var names []string
+	for _, v := range chosen {
+		names = append(names, v.Name)
+	}
+	baseline, err := base.BaselineAmong(f.baseline, names)
+	if err != nil {
+		return nil, exit.UsageError(err)
+	}
 	if f.costs {
 		cfg.Loads = costs.Loads()
 	} else if cfg.Loads, err = base.ChosenLoads(workloads.Run, f.workload, f.trace, f.pace); err != nil {
@@ -85,7 +93,9 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	}
 	var caveats []string
 	if cfg.Facts = workloads.Facts; begun.About().Reduces { // an older release's run gains no cases
-		caveats = addReducedTraces(cfg, chosen)
+		if reduced := addReducedTraces(cfg, chosen); f.workload != "" || f.trace != "" { // or else no trace decides
+			caveats = reduced
+		}
 	}
 	m, err := chooseMachine(f, cfg, top, inv.Limits(), begun)
 	if err != nil {
@@ -150,7 +160,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		mixed := "An older release or another build of xbench took some samples; start a new run."
 		plan.caveats, notes = slices.Insert(plan.caveats, 0, mixed), append(notes, mixed)
 	}
-	plan.notes = append(notes, plan.notes...)
+	plan.facts.Baseline, plan.notes = baseline, append(notes, plan.notes...)
 	if err := plan.considerUsers(inv); err != nil {
 		return nil, exit.UsageError(err)
 	}

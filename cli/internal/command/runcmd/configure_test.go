@@ -190,14 +190,6 @@ func TestResumeKeepsEarlierDefaults(t *testing.T) {
 	}
 }
 
-func TestPathLineFits(t *testing.T) {
-	short, long := "results  a.bench", "results  results/intel-xeon-platinum-8375c-2cpu-0123456789/20260102T030405Z.bench"
-	const remark = "(for benchstat -col /variant)"
-	if got := pathLine(short, "  ", remark) + pathLine(long, "  ", remark); got != short+"  "+remark+"\n"+long+"\n         "+remark+"\n" {
-		t.Errorf("got\n%s", got)
-	}
-}
-
 func TestStagesByFlags(t *testing.T) {
 	type stages struct {
 		check, store, scorecard bool

@@ -29,6 +29,9 @@ func costsAlone(f *runFlags) error {
 	if name := flagset.FirstChanged(f.set, "workload", "trace", "pace", "rate", "threads"); name != "" {
 		return errors.New("-costs measures its own workloads, with 1 and 2 threads: leave out -" + name)
 	}
+	if f.baseline != "" {
+		return errors.New("-costs compares with performance targets, not with a variant: leave out -baseline")
+	}
 	if f.pinned == flagset.PinnedBoth || strings.Contains(f.gc, ",") {
 		return errors.New("-costs measures in one mode: choose one of -pinned=true and false, and one -gc")
 	}

@@ -25,7 +25,7 @@ type runFlags struct {
 
 	quick, json, costs, explain, details, plots   bool
 	variant, workload, trace, pace, threads, cpus string
-	rate, resume                                  string
+	rate, resume, baseline                        string
 	duration                                      time.Duration
 	slices                                        int
 	seed                                          uint64
@@ -40,11 +40,12 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	f.with.Define(fs)
 	f.stageFlags.define(fs)
 	fs.StringVar(&f.resume, "resume", "", "continue the interrupted run in `FILE` with its original flags")
-	fs.BoolVar(&f.quick, "quick", false, "a first look: short stages, few samples, pinned, Go GC off")
-	fs.BoolVar(&f.details, "details", false, "print every workload, mode, latency and metric before the summary")
+	fs.BoolVar(&f.quick, "quick", false, "a first look: short stages, few samples and a smaller store;\n\tthe microbenchmarks run only pinned and with the Go GC off")
+	fs.BoolVar(&f.details, "details", false, "also print the whole scorecard, and every workload, mode and metric")
 	fs.BoolVar(&f.costs, "costs", false, "check single operations of "+strings.Join(costs.Variants(), ", ")+"\n\tagainst their performance targets; -variant shows others")
 	fs.BoolVar(&f.explain, "explain", false, "record and print the variants' internal counters, such as retries")
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
+	base.DefineBaseline(fs, &f.baseline, result.Baseline+", or else the first")
 	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` (see xbench import) instead of the\n\tdefault workloads")
 	fs.StringVar(&f.pace, "pace", base.PaceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
@@ -62,6 +63,14 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs.StringVar(&f.gc, "gc", "", "Go GC settings, `MODE,...`: ballast (on, with a live heap of 64 MiB),\n\toff, or a GOGC percentage (default: off and ballast; only off\n\twith -quick, -costs or -pinned=false)")
 	fs.Var(&f.pinned, "pinned", "pin workers to CPUs: true, false or both (default: both; true with\n\t-quick; false if the system does not permit pinning)")
 	return f, fs
+}
+
+// variants returns the list of -variant. It includes the baseline, unless it is empty and so stands for all variants.
+func (f *runFlags) variants() string {
+	if f.variant == "" || f.baseline == "" {
+		return f.variant
+	}
+	return f.variant + "," + f.baseline
 }
 
 // stageFlags are the flags of xbench run for the check, the endurance run and the store.

@@ -24,7 +24,10 @@ import (
 // Files come first, so a slow or closed standard output loses none of them.
 func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw bool) error {
 	r, stem := rec.Run(), base.PlotBase(rec.JSONPath())
-	paths := pathLine("results  "+rec.BenchPath(), "  ", "(for benchstat -col /variant)") + "         " + rec.JSONPath() + "\n"
+	paths := "results  " + rec.JSONPath() + "\n"
+	if plan.output.details {
+		paths += "         " + rec.BenchPath() + "  (for benchstat -col /variant)\n"
+	}
 	var answer, excluded []string
 	var fileErr error
 	if plan.output.costs == nil && len(r.Measured()) > 0 {
@@ -43,7 +46,7 @@ func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw boo
 		if err == nil && draw {
 			var written string
 			written, fileErr = writeDrawings(page, r, stem)
-			paths += written
+			paths = written + paths
 		}
 	}
 	if fileErr != nil {
@@ -61,15 +64,6 @@ func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw boo
 		err = exit.EnvironmentError(fmt.Errorf("%w; the results are in %s", err, rec.JSONPath()))
 	}
 	return exit.Join(fileErr, err)
-}
-
-// pathLine appends a remark to a line that ends in a path. The name of the machine's folder can be
-// long, so the remark gets its own line if both do not fit in 100 columns.
-func pathLine(line, gap, remark string) string {
-	if format.Width(line+gap+remark) > 100 {
-		gap = "\n         "
-	}
-	return line + gap + remark + "\n"
 }
 
 // savedEvidence loads the current ones of the files that -save wrote into dir.
@@ -93,40 +87,41 @@ func savedEvidence(inv *base.Invocation, dir string) (files []report.File) {
 func writeDrawings(page *report.Report, r *result.Run, stem string) (paths string, err error) {
 	charts := plot.Charts(r)
 	plots, plotErr := plot.Write(charts, stem)
-	if len(plots) > 0 {
-		paths = pathLine("plots    "+stem+"-*.svg", " ", fmt.Sprintf("and .png, %d files", len(plots)))
-		if path := stem + "-" + mainPlot(page, charts).Name + ".svg"; slices.Contains(plots, path) {
-			paths += "open     " + path + "\n"
-		}
-	}
 	err = base.WriteFile(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) })
 	if err == nil {
-		paths += "report   " + stem + ".html\n"
+		paths = "report   " + stem + ".html\n"
+	}
+	if len(plots) > 0 {
+		if path := stem + "-" + mainPlot(charts).Name + ".svg"; slices.Contains(plots, path) {
+			paths += "plot     " + path + "\n"
+		}
 	}
 	return paths, cmp.Or(err, plotErr)
 }
 
-// mainPlot returns the plot to open first. It is the one that opens the report, except that a long reader or a
-// sweep says more than the overview. charts must not be empty.
-func mainPlot(page *report.Report, charts []*plot.Chart) *plot.Chart {
-	if f := cmp.Or(page.Curve, page.Slide); f != nil {
-		return f.Chart
-	}
-	for _, kind := range []string{"reader", "sweep", "overview"} {
-		if found, err := plot.Select(charts, kind); err == nil {
+// mainPlot returns the plot that shows the verdict. charts must not be empty.
+func mainPlot(charts []*plot.Chart) *plot.Chart {
+	for _, name := range []string{"reader-heap", "scorecard", "sweep", "overview"} {
+		if found, err := plot.Select(charts, name); err == nil {
 			return found[0]
 		}
 	}
 	return charts[0]
 }
 
-// printRun prints what the plan asks for. The summary comes last, so it stays on the screen.
+// printRun prints what the plan asks for. The verdict comes first.
 func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, excluded []string) (err error) {
 	out := plan.output
 	if out.json {
 		fmt.Fprint(inv.Log, plan.skippedUsers(r))
 	} else {
 		fmt.Fprint(inv.Out, plan.skippedUsers(r))
+	}
+	card := scorecard.Ranking(r, excluded)
+	if !out.json && out.costs == nil {
+		if _, err := io.WriteString(inv.Out, conclusion(card, r, answer, out.details)); err != nil {
+			return err
+		}
 	}
 	var lines []costs.Line
 	if out.costs != nil {
@@ -144,6 +139,7 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, exclud
 	case out.costs != nil:
 		err = costs.Write(inv.Out, r, lines)
 		inv.LabelModels(out.models, "")
+		fmt.Fprint(inv.Out, checkNotes(r))
 	case len(r.Rows) == 0:
 	case out.details || plan.workloads.Paced:
 		err = render.Run(inv.Out, r)
@@ -161,34 +157,52 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, exclud
 	if err == nil && out.explain {
 		err = render.Explanation(inv.Out, r)
 	}
-	if err == nil {
-		_, err = io.WriteString(inv.Out, conclusion(out, r, answer, excluded))
+	if err == nil && out.details && card != nil {
+		_, err = io.WriteString(inv.Out, matrices(r))
 	}
 	return err
 }
 
-// conclusion is the scorecard, or the matrix of speed-ups if the run has none.
-func conclusion(out runOutput, r *result.Run, answer, excluded []string) (text string) {
-	if card := scorecard.New(r, excluded); card != nil {
-		if s := summary.New(r); s != nil && (out.details || card.Swept()) {
+// conclusion returns the verdict. The matrix of speed-ups follows if the user has named cases that the short table does
+// not show. It stands for that table if the run has no ranking.
+func conclusion(card *scorecard.Card, r *result.Run, answer []string, details bool) (text string) {
+	s := summary.New(r)
+	if card == nil {
+		for _, paragraph := range answer {
+			text += format.Paragraph("", 2, format.Line(paragraph))
+		}
+		if s != nil {
 			text += "\n" + s.Text(nil)
 		}
-		for _, stage := range result.StoreStages() {
-			if s := summary.New(stage.Of(r)); s != nil && out.details && !stage.Responses && stage.Name != curveStage {
-				text += "\nTHE " + strings.ToUpper(stage.Title) + "\n" + s.Text(nil)
-			}
-		}
-		responds := func(row result.Row) bool { return row.Responses != nil }
-		if out.details || out.explain || card.Swept() || slices.ContainsFunc(r.Rows, responds) {
-			text += "\n" // after the tables
-		}
-		return text + card.Text(out.details)
+		return text + checkNotes(r)
 	}
-	if s := summary.New(r); s != nil && out.costs == nil {
-		text = "\n" + s.Text(answer)
+	switch text = card.Text(); {
+	case details:
+		return text + "\n" + card.Details()
+	case s == nil, r.Scorecard && !r.About().Named:
+		return text
+	case r.Scorecard, len(s.Panels) > 1, len(s.Panels[0].Cases) > 1:
+		return text + "\n" + s.Matrix()
 	}
+	return text
+}
+
+func checkNotes(r *result.Run) (text string) {
 	for _, note := range scorecard.CheckNotes(r.Checks) {
 		text += format.Paragraph("", 2, note)
+	}
+	return text
+}
+
+// matrices returns the speed-ups on the workloads, and in each stage on the store.
+func matrices(r *result.Run) (text string) {
+	if s := summary.New(r); s != nil {
+		text += "\n" + s.Text(nil)
+	}
+	for _, stage := range result.StoreStages() {
+		if s := summary.New(stage.Of(r)); s != nil && !stage.Responses && stage.Name != curveStage {
+			text += "\nTHE " + strings.ToUpper(stage.Title) + "\n" + s.Text(nil)
+		}
 	}
 	return text
 }

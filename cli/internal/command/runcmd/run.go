@@ -27,7 +27,7 @@ import (
 func Command(inv *base.Invocation) *ffcli.Command {
 	f, fs := newRunFlags(&inv.Help)
 	return &ffcli.Command{
-		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, print a scorecard and write a report.",
+		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, recommend one and write a report.",
 		LongHelp: `Has seven stages: a short correctness check, an endurance run of many goroutines on one
 manager, interleaved samples of every workload, YCSB and TPC-B on an MVCC store,
 response times, the store with longer transactions, and a final of the store's
@@ -40,6 +40,7 @@ EXAMPLES
   xbench run                                       everything: under five minutes
   xbench run -quick                                a first look
   xbench run -with ./mine                          with your own manager
+  xbench run -baseline procarray                   all speed-ups over that variant
   xbench run -details                              with the tables of every mode
   xbench run -variant epoch -endure 1h             an hour on one manager
   xbench run -variant rwmutex,epoch -workload txn  two variants, one workload
@@ -62,6 +63,12 @@ EXIT CODES
   4    a problem with this machine, such as an unwritable folder or failed CPU pinning
   130  interrupted; the results so far are saved, and -resume continues`,
 		FlagSet: fs,
+		UsageFunc: flagset.Usage("variant baseline workload with quick details",
+			flagset.Group{Title: "OTHER MEASUREMENTS", Flags: "trace pace rate costs explain"},
+			flagset.Group{Title: "TIME AND MACHINE", Flags: "duration slices threads cpus pinned gc seed"},
+			flagset.Group{Title: "STAGES", Flags: "check endure goroutines memory-cap store rows"},
+			flagset.Group{Title: "FILES", Flags: "o plots json resume"},
+		),
 		Exec: flagset.NoArguments(func(ctx context.Context) error {
 			var rec *result.Recorder
 			begun := new(result.Run)
@@ -72,7 +79,7 @@ EXIT CODES
 				}
 				begun = rec.Run()
 			}
-			if n := (base.Needs{With: f.with, Variant: f.variant, Save: f.out}); inv.Lacks(n) {
+			if n := (base.Needs{With: f.with, Variant: f.variants(), Save: f.out}); inv.Lacks(n) {
 				return inv.Rebuild(ctx, n)
 			}
 			if rec != nil { // a run of an older release does not gain the variants with only sessions
@@ -123,11 +130,7 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 	}
 	stages := &stagedRun{Invocation: inv, plan: plan, top: top, rec: rec}
 	err = stages.all(ctx)
-	notes := stages.notes
-	if len(notes) > 2 && !out.details && !out.json && out.costs == nil { // the summary marks the missing rows
-		notes = []string{fmt.Sprintf("%s (and %d more notes with -details)", notes[0], len(notes)-1)}
-	}
-	inv.Note(notes...)
+	inv.Note(stages.notes...)
 	switch {
 	case errors.Is(err, context.Canceled):
 		err = exit.WithCode(exit.Interrupted, fmt.Errorf("interrupted: the results so far are saved; resume with %s run -resume %s", base.SelfCommand(), format.Command([]string{rec.JSONPath()})))

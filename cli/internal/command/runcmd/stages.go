@@ -38,7 +38,7 @@ type stagedRun struct {
 func (s *stagedRun) all(ctx context.Context) error {
 	s.rec.Update(func(st *result.Stages) {
 		st.Scorecard, st.RanksByStore, st.Concluded = s.plan.scorecard, s.plan.ranksByStore, false
-		st.Facts = &s.plan.facts
+		st.Facts, st.Choices = &s.plan.facts, nil
 	})
 	for _, sentence := range s.plan.caveats {
 		s.rec.Caveat(sentence)
@@ -55,7 +55,11 @@ func (s *stagedRun) all(ctx context.Context) error {
 	}
 	if err == nil {
 		s.rec.Update(func(st *result.Stages) { st.Concluded = true })
-		if len(s.rec.Run().Failures) > 0 {
+		r := s.rec.Run()
+		r.Partial = len(r.Failures) > 0 // as it is about to be saved
+		choices := scorecard.Choices(r)
+		s.rec.Update(func(st *result.Stages) { st.Choices = choices })
+		if r.Partial {
 			err = s.rec.Save()
 		} else {
 			err = s.rec.Finish(time.Now())

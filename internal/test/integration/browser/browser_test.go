@@ -91,7 +91,7 @@ type tab struct {
 	ctx context.Context
 }
 
-// open opens the page in a tab of its own, after what is to come before.
+// open opens the page in a tab of its own, after what is to come before. It also opens all measurements.
 func open(t *testing.T, width, height int64, before ...chromedp.Action[chromedp.Void]) *tab {
 	t.Helper()
 	if started == nil {
@@ -109,6 +109,7 @@ func open(t *testing.T, width, height int64, before ...chromedp.Action[chromedp.
 	x.do(chromedp.EmulateViewport(width, height))
 	x.do(before...)
 	x.do(chromedp.Navigate((&url.URL{Scheme: "file", Path: file}).String()))
+	x.click("#more>summary")
 	return x
 }
 
@@ -219,7 +220,7 @@ func TestStructure(t *testing.T) {
 	x.none("headings", `() => { const out = []; let last = 0;
 		for (const h of document.querySelectorAll("h1,h2,h3,h4,h5,h6")) { const n = +h.tagName[1]; if (n > last + 1) out.push(h.textContent + " skips a level"); last = n; if (!h.textContent.trim()) out.push("an empty heading") }
 		if (document.querySelectorAll("h1").length != 1) out.push("not one h1"); return out }`)
-	x.none("landmarks", `() => ["header","nav[aria-label]","main","footer"].filter(s => document.querySelectorAll("body > " + s).length != 1)`)
+	x.none("landmarks", `() => ["body > header","nav[aria-label]","body > main","body > footer"].filter(s => document.querySelectorAll(s).length != 1)`)
 	x.none("pictures", `() => [...document.querySelectorAll("svg")].filter(s => s.getAttribute("role") != "img" || !s.querySelector("title") || !(document.getElementById(s.getAttribute("aria-describedby")||"")||{textContent:""}).textContent.trim() || !s.viewBox.baseVal.width).map(s => s.outerHTML.slice(0, 120))`)
 	x.none("ids", `() => { const seen = {}, out = []; for (const e of document.querySelectorAll("[id]")) { if (seen[e.id]) out.push(e.id); seen[e.id] = 1 } return out }`)
 	x.none("links", `() => [...document.querySelectorAll("a")].map(a => a.getAttribute("href")).filter(h => !h.startsWith("#") || !document.getElementById(h.slice(1)))`)
@@ -265,7 +266,7 @@ func TestHide(t *testing.T) {
 	x := open(t, 1280, 900)
 	const drawn = `(name => { const probe = v => { const e = document.createElement("i"); e.style.color = v; document.querySelector("main").append(e); const c = getComputedStyle(e).color; e.remove(); return c };
 		return ["--series-", "--label-"].map(v => probe("var(" + v + name + ")")).join(" ") + " " +
-		[...document.querySelectorAll("[data-variant=" + name + "]")].filter(e => e.closest("main") && !e.closest("details") && e.getClientRects().length).length })`
+		[...document.querySelectorAll("[data-variant=" + name + "]")].filter(e => e.closest("main") && !e.closest("details:not(#more)") && e.getClientRects().length).length })`
 	before := map[string]string{}
 	for _, v := range []string{"epoch", "epoch-recycle", "rwmutex"} {
 		before[v] = eval[string](x, drawn+`("`+v+`")`)
@@ -328,7 +329,7 @@ const contrast = `() => { const out = {}, parse = s => { const m = s.match(/[\d.
 	for (const e of document.querySelectorAll("body *")) {
 		const key = [e, e.parentElement, e.closest("section")].map(p => p ? p.tagName + "." + (p.getAttribute("class") || "") + (p.tagName == "SECTION" ? p.id : "") : "").join(" ");
 		if ((times[key] = (times[key] || 0) + 1) > 6) continue;
-		if (e.closest(".vh,desc,title,.skip,option") || !e.getClientRects().length || ![...e.childNodes].some(n => n.nodeType == 3 && n.textContent.trim())) continue;
+		if (e.closest(".vh,desc,title,option") || !e.getClientRects().length || ![...e.childNodes].some(n => n.nodeType == 3 && n.textContent.trim())) continue;
 		const s = getComputedStyle(e), svg = e instanceof SVGElement, size = parseFloat(s.fontSize), bg = behind(e), fg = over(parse(svg ? s.fill : s.color), bg);
 		const a = lum(fg), b = lum(bg), ratio = (Math.max(a, b) + .05) / (Math.min(a, b) + .05), least = size >= 24 || size >= 18.6 && s.fontWeight >= 700 ? 3 : 4.5;
 		if (ratio < least) out[e.tagName + "." + (e.getAttribute("class") || "") + " " + ratio.toFixed(2) + " " + fg.map(Math.round) + " on " + bg.slice(0, 3)] = e.textContent.trim().slice(0, 30) }
@@ -386,14 +387,14 @@ func TestWithoutScripts(t *testing.T) {
 	x.shot("without-scripts")
 }
 
-// TestKeyboard: the first key leads past the buttons, and the focus is seen.
+// TestKeyboard: the first key leads into the answer, and the focus is seen.
 func TestKeyboard(t *testing.T) {
 	x := open(t, 1280, 900)
-	x.do(chromedp.KeyEvent("\t"))
-	if got := eval[string](x, `document.activeElement.className + " " + (document.activeElement.getBoundingClientRect().left >= 0)`); got != "skip true" {
-		t.Errorf("the first stop is %s", got)
+	x.do(chromedp.Reload(), chromedp.KeyEvent("\t"))
+	if !eval[bool](x, `!!document.activeElement.closest("#answer")`) {
+		t.Error("the first stop is not in the answer")
 	}
-	eval[bool](x, `document.querySelector("#answer details").open = true`) // a table to stop at
+	eval[bool](x, `document.querySelector("#answer details").open = document.querySelector("#more").open = true`)
 	seen := map[string]bool{}
 	for range 60 {
 		x.do(chromedp.KeyEvent("\t"))
@@ -417,13 +418,14 @@ const sheetWidth, sheetHeight = 688, 1001
 // TestPrint: on paper nothing is clipped, dark or in two pieces. What is closed at first,
 // the figures' tables and the long lists, would fill most of the sheets: it is not there.
 func TestPrint(t *testing.T) {
-	x := open(t, sheetWidth, sheetHeight, media("print", "dark"))
+	x := open(t, sheetWidth, sheetHeight)
+	x.do(media("print", "dark"), chromedp.Reload()) // all measurements are printed, although they are closed
 	x.none("on a sheet", overflowing)
 	x.none("tables", fmt.Sprintf(`() => [...document.querySelectorAll(".scroll")].map(s => [s, s.firstElementChild.getBoundingClientRect().width]).filter(([s, w]) => w > (s.closest(".wide") ? %d : %d)).map(([s, w]) => s.getAttribute("aria-label") + " " + w)`, sheetHeight, sheetWidth))
 	x.none("pictures", fmt.Sprintf(`() => [...document.querySelectorAll("svg")].filter(s => s.getClientRects().length).map(s => [s, s.getBoundingClientRect()]).filter(([s, r]) => r.left < 0 || r.right > %d || r.height > %d || r.width < 200).map(([s, r]) => s.querySelector("title").textContent + " " + [r.left, r.right, r.height])`, sheetWidth, sheetHeight))
 	x.none("pieces", `() => [...document.querySelectorAll("svg,tr")].filter(e => getComputedStyle(e).breakInside != "avoid").map(e => e.tagName + " " + e.textContent.slice(0, 40))`)
-	x.none("closed lists say where they are", `() => [...document.querySelectorAll("main details")].filter(d => !d.parentElement.closest("figure,details")).filter(d => !d.matches(".fold") || d.lastElementChild.getClientRects().length || !d.firstElementChild.getClientRects().length || !getComputedStyle(d.firstElementChild, "::after").content.includes("on the page")).map(d => d.textContent.slice(0, 40))`)
-	x.none("buttons", `() => [...document.querySelectorAll("input,button,nav,.skip")].filter(e => e.getClientRects().length).map(e => e.id || e.tagName)`)
+	x.none("closed lists say where they are", `() => [...document.querySelectorAll("main details:not(#more)")].filter(d => !d.parentElement.closest("figure,details:not(#more)")).filter(d => !d.matches(".fold") || d.lastElementChild.getClientRects().length || !d.firstElementChild.getClientRects().length || !getComputedStyle(d.firstElementChild, "::after").content.includes("on the page")).map(d => d.textContent.slice(0, 40))`)
+	x.none("buttons", `() => [...document.querySelectorAll("input,button,nav")].filter(e => e.getClientRects().length).map(e => e.id || e.tagName)`)
 	x.none("contrast", contrast)
 	if p := eval[int](x, paper); p != 255 {
 		t.Errorf("the paper is %d of 255", p)

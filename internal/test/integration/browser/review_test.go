@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/xml"
+	"fmt"
 	"image/color"
 	"image/png"
 	"os"
@@ -23,27 +24,47 @@ import (
 	"xidlab/internal/test/scorecardtest"
 )
 
-// TestFirstScreen: the recommendation, the whole overview or curve, and the caveats are legible
-// without scrolling, with five variants and with ten.
-func TestFirstScreen(t *testing.T) {
-	const offScreen = `() => [".recommendation", "#answer .own svg", ".caveats"].filter(s => {
-		const r = document.querySelector(s).getBoundingClientRect();
-		return !r.height || r.top < 0 || r.left < 0 || r.bottom > innerHeight || r.right > innerWidth })`
-	const tiny = `() => [...document.querySelectorAll("#answer .own text")].filter(e => e.getBoundingClientRect().height < 11).map(e => e.textContent)`
-	x := open(t, 1280, 800)
-	check := func(plot string, points int) {
-		x.none("outside the first viewport", offScreen)
-		x.none("too small", tiny)
-		if n := eval[int](x, `document.querySelectorAll("`+plot+` .own .pt").length`); n != points {
-			t.Errorf("%s has %d points, want %d", plot, n, points)
-		}
-	}
-	check("#answer", 2*13*4) // panels, workloads with their mean, variants without the baseline
+// outside lists what is not on the first screen, or is too small to read there.
+const outside = `() => { const out = [], shown = s => [...document.querySelectorAll(s)].filter(e => e.checkVisibility());
+	const plots = shown("#answer .lead svg, #answer .beside svg");
+	for (const e of [...shown(".recommendation, .caveats"), ...plots]) { const r = e.getBoundingClientRect();
+		if (r.top < 0 || r.left < 0 || r.bottom > innerHeight || r.right > innerWidth) out.push(e.textContent.slice(0, 40) + " to " + r.bottom) }
+	for (const e of plots.flatMap(p => [...p.querySelectorAll("text")])) if (e.getBoundingClientRect().height < 10) out.push("tiny: " + e.textContent);
+	if (plots.length != PLOTS) out.push(plots.length + " plots");
+	if (shown("#more section, #more input").length) out.push("the details are open");
+	return out }`
 
+// TestFirstScreen: the verdict, the warnings, the bars and the curve over work need no scrolling, also on a phone.
+func TestFirstScreen(t *testing.T) {
+	x := open(t, 1280, 800)
 	x.show("large", sample.Large())
-	check(".curve", 10*10) // thread counts, variants
-	if n := eval[int](x, `document.querySelectorAll("#answer>figure .own .pt").length`); n != 2*14*9 {
-		t.Errorf("the overview below the curve has %d points", n)
+	if n := eval[int](x, `document.querySelectorAll("#answer .lead .own .pt, .curve .own .pt").length`); n != 2*14*9+10*10 {
+		t.Errorf("the overview and the curve of a run without a ranking have %d points", n)
+	}
+	for name, run := range map[string]*result.Run{
+		"two": scorecardtest.Run(scorecardtest.Three()[:2]...), "ten": scorecardtest.Run(scorecardtest.Ten()...),
+		"server": scorecardtest.Machine(64),
+	} {
+		run.RanksByStore, run.Caveats = true, []string{"Pinning slows rwmutex (2.6× on txn); compare with -pinned=false."}
+		for _, work := range []string{"0", "5us", "20us", "100us"} {
+			for _, row := range run.Store {
+				row.Params = append(slices.Clone(row.Params), result.Param{Key: "work", Value: work})
+				run.Work = append(run.Work, row)
+			}
+		}
+		x.show(name, run)
+		for _, size := range [][2]int64{{390, 844}, {1280, 800}} {
+			x.do(chromedp.EmulateViewport(size[0], size[1]))
+			x.none(fmt.Sprint(name, size), strings.Replace(outside, "PLOTS", "2", 1))
+			x.none(fmt.Sprint(name, size), overflowing)
+		}
+		const bars = `Math.max(...[...document.querySelectorAll(".lead .own path")].map(p => p.getBoundingClientRect().width))`
+		if longest := eval[float64](x, bars); longest < 800 {
+			t.Errorf("%s: the longest bar has %v pixels", name, longest)
+		}
+		if svg := string(x.download("scorecard.svg")); !strings.Contains(svg, "1.00×") || !strings.Contains(svg, "tpc-b") {
+			t.Error("the saved plot lacks its figures or its method")
+		}
 	}
 }
 
@@ -56,21 +77,6 @@ func TestSavedCurveHasAShortCaption(t *testing.T) {
 	if n := strings.Count(svg, `font-size="8"`); n == 0 || n > 4 || !strings.Contains(svg, run.Env.Fingerprint()) {
 		t.Errorf("the caption has %d lines, or lacks the machine", n)
 	}
-}
-
-// TestScorecardFirst: with ten variants, the scorecard and its plot need no scrolling on a full HD
-// screen, and do not widen the page on a telephone.
-func TestScorecardFirst(t *testing.T) {
-	x := open(t, 1920, 1000)
-	x.show("scorecard", scorecardtest.Run(scorecardtest.Ten()...))
-	x.none("outside the first viewport", `() => [".recommendation", ".scorecard table", ".scorecard .own svg", ".caveats"].filter(s => {
-		const r = document.querySelector(s).getBoundingClientRect();
-		return !r.height || r.bottom > innerHeight })`)
-	if svg := string(x.download("scorecard.svg")); !strings.Contains(svg, "2.00×") || !strings.Contains(svg, "tpc-b") {
-		t.Error("the saved plot lacks its figures or its method")
-	}
-	x.do(chromedp.EmulateViewport(390, 900))
-	x.none("on a telephone", overflowing)
 }
 
 // show navigates to the first screen of a run's report.

@@ -1,0 +1,49 @@
+package base
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
+)
+
+// DefineBaseline adds the flag -baseline. otherwise describes its default.
+func DefineBaseline(fs *flag.FlagSet, name *string, otherwise string) {
+	fs.StringVar(name, "baseline", "", "give all speed-ups over the variant `NAME`, such as the design\n\t"+
+		"that you have today (default: "+otherwise+")")
+}
+
+// BaselineAmong returns the variant that a -baseline flag names, or "" if the flag is empty.
+func BaselineAmong(name string, variants []string) (string, error) {
+	if name == "" {
+		return "", nil
+	}
+	if stored, err := StoredName(name, variants); err == nil && slices.Contains(variants, stored) {
+		return stored, nil
+	}
+	return "", fmt.Errorf("-baseline %q: name one of %s, or measure it with xbench run -variant",
+		name, format.Line(strings.Join(variants, ", ")))
+}
+
+// SetBaseline applies a -baseline flag to stored runs, of which one at least must have that variant. They keep their
+// choices.
+func SetBaseline(name string, runs ...*result.Run) (err error) {
+	var variants []string
+	for _, r := range runs {
+		variants = slices.Concat(variants, r.Variants(), r.StoreRun().Variants())
+	}
+	slices.Sort(variants)
+	if name, err = BaselineAmong(name, slices.Compact(variants)); name == "" {
+		return err
+	}
+	for _, r := range runs {
+		facts := r.About()
+		facts.Baseline = name
+		r.Choices, r.Facts = scorecard.Choices(r), &facts
+	}
+	return nil
+}
