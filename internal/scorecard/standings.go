@@ -26,11 +26,14 @@ func (l *Line) has(settings []Setting) bool {
 }
 
 // deciding returns the settings of the ranking. If there is none, or if the baseline has not run them, it returns
-// the baseline's setting that is closest to a database.
+// the baseline's setting that is closest to a database. It prefers one that another variant has too.
 func (c *Card) deciding() []Setting {
-	for _, settings := range [][]Setting{c.choice.basis, {Store}, {Sessions}, {Trace}, {Alone}} {
-		if c.Line(c.Baseline).has(settings) {
-			return settings
+	for _, least := range []int{2, 1} {
+		for _, settings := range [][]Setting{c.choice.basis, {Store}, {Sessions}, {Trace}, {Alone}} {
+			has := func(l *Line) bool { return l.has(settings) }
+			if has(c.Line(c.Baseline)) && len(only(c.Lines, has)) >= least {
+				return settings
+			}
 		}
 	}
 	return nil
@@ -65,7 +68,8 @@ func (c *Card) wins(l *Line) bool {
 // folded reports whether the default variant of its design stands for l.
 func (c *Card) folded(l *Line) bool {
 	head := l.defaultAmong(c.Lines)
-	return head != nil && head.Objection() == "" && !c.facts.OwnVariants && !l.users &&
+	rivalled := slices.ContainsFunc(c.Lines, func(other *Line) bool { return !other.sameDesign(l) })
+	return head != nil && head.Objection() == "" && rivalled && !c.facts.OwnVariants && !l.users &&
 		l.Variant != c.Baseline && !c.wins(l) && l.Objection() == "" && (l.Check == nil || l.Check.Passed())
 }
 

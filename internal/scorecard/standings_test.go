@@ -44,6 +44,7 @@ func TestFolding(t *testing.T) {
 			"epoch* engine* rwmutex epoch-tsc"},
 		"wins": {func(r *result.Run) { r.Store = storeRows("mix 2 rwmutex=1 epoch=3 epoch-tsc=4") },
 			"epoch-tsc* epoch rwmutex"},
+		"no other design": {func(r *result.Run) { r.Store = storeRows("mix 2 epoch=3 epoch-tsc=2") }, "epoch* epoch-tsc"},
 		"its default stalls": {func(r *result.Run) {
 			r.Store = storeRows("mix 2 rwmutex=1 epoch=3 epoch-tsc=2 sharded=4")
 			r.Endurance = []result.Endurance{{Variant: "epoch", Stalls: true}}
@@ -152,4 +153,10 @@ func TestConflictsAndSharedCPUsAreWarnings(t *testing.T) {
 	}) {
 		t.Error(Ranking(r, nil).Warnings())
 	}
+}
+
+func TestInterruptedRunShowsWhatTwoVariantsHave(t *testing.T) {
+	r := defaultRun("mix 2 rwmutex=1")
+	r.Rows, r.Partial, r.Concluded = rows("a 2 rwmutex=1 epoch=5"), true, false
+	says(t, flatText(r), "ops/s check epoch 5.00±0%")
 }

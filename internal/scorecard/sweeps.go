@@ -108,7 +108,7 @@ func setRival(r *result.Run, choice string, points []*Point) {
 			}
 		}
 	}
-	rival := rank.BestRival(r, choice, mean)
+	rival := cmp.Or(rank.BestRival(r, choice, mean), rank.BestRival(r, choice, cases[0].Rates))
 	for _, p := range points {
 		p.Rival, p.OverRival = rival, p.over(rival)
 	}

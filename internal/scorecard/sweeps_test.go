@@ -76,6 +76,8 @@ func TestSweepHasOneRival(t *testing.T) {
 			t.Error(got)
 		}
 	}
+	r = namedRun("ycsb-a/ops=4 2 epoch=2 a=1; ycsb-a/ops=16 2 epoch=2")
+	says(t, outline(Sweeps(r), "epoch"), "2.00 a") // no rival has run all cases
 	r = namedRun("ycsb-a/ops=4 2 epoch=2 hekaton=2.02; ycsb-a/ops=16 2 epoch=2 hekaton=2.02")
 	says(t, outline(Sweeps(r), "epoch"), "0.99 hekaton") // the choice is not the fastest
 }
