@@ -70,18 +70,19 @@ func (d *drawing) readerHeap() []*Chart {
 	if d.card() == nil {
 		return nil
 	}
+	mib := func(y float64) string { return plain(y) + " MiB" }
 	c := &Chart{
 		Name: "reader-heap", title: "Heap growth beside a long reader", subtitle: "lower is better",
 		yLabel: "heap growth", grouped: true, bars: largeBars,
-		figure: figure{text: func(y float64) string { return plain(y) + " MiB" }, name: "heap growth", fixed: true, order: -1},
+		figure: figure{text: mib, name: "heap growth", fixed: true, order: -1},
 	}
 	for _, s := range d.card().Standings() {
 		if s.Held == nil {
 			continue
 		}
-		if mib, ok := s.Held.Metric(scorecard.HeapGrowth); ok {
+		if growth, ok := s.Held.Metric(scorecard.HeapGrowth); ok {
 			mix, reader := splitReader(s.Held)
-			d.addBar(c, s, single(mib, false, ""))
+			d.addBar(c, s, single(growth, false, ""))
 			c.subtitle = "lower is better (" + join(mix, reader, format.Plural(s.Held.Threads, "worker")) + ")"
 		}
 	}

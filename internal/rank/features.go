@@ -63,5 +63,6 @@ func Conflicts(r *result.Run) []string {
 	if len(names) == 0 {
 		return nil
 	}
-	return []string{"Only commits count, and most transactions end in a write conflict on " + format.First(names, 2) + "."}
+	return []string{"Only commits count, and most transactions end in a write conflict on " +
+		format.First(names, 2) + "."}
 }

@@ -113,7 +113,8 @@ func (c *Card) Warnings() (warnings []string) {
 		"The check of %s was vacuous, as hardly any operations overlapped: run xbench check.")
 	add(len(c.run.Endurance) == 0 && c.run.Scorecard, "This run did not look for growth or stalls.")
 	those(func(l *Line) bool { return l.Verdict() == Undecided && l.Endurance.Limited },
-		"The process was throttled or short of memory, which leaves %s undecided; raise its limits, or stop other programs.")
+		"The process was throttled or short of memory, which leaves %s undecided; "+
+			"raise its limits, or stop other programs.")
 	those(func(l *Line) bool { return l.Verdict() == Undecided && !l.Endurance.Limited },
 		"Growth and stalls are undecided for %s; give a longer -endure, such as 1m.")
 	cause := "not every variant ran in the store."

@@ -22,7 +22,8 @@ type Standing struct {
 
 // has reports whether l has a figure in each of the settings, and there is one at least.
 func (l *Line) has(settings []Setting) bool {
-	return l != nil && len(settings) > 0 && !slices.ContainsFunc(settings, func(s Setting) bool { return l.rates[s] == nil })
+	lacks := func(s Setting) bool { return l.rates[s] == nil }
+	return l != nil && len(settings) > 0 && !slices.ContainsFunc(settings, lacks)
 }
 
 // deciding returns the settings of the ranking. If there is none, or if the baseline has not run them, it returns

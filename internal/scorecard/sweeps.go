@@ -116,7 +116,8 @@ func setRival(r *result.Run, choice string, points []*Point) {
 
 func (p *Point) over(other string) Speedup {
 	b := p.of
-	return Speedup{b.Rates(p.Variant).Over(b.Rates(other)), b.Entries[p.Variant].Unreliable || b.Entries[other].Unreliable}
+	unreliable := b.Entries[p.Variant].Unreliable || b.Entries[other].Unreliable
+	return Speedup{b.Rates(p.Variant).Over(b.Rates(other)), unreliable}
 }
 
 // Values returns the distinct values of the points.

@@ -164,7 +164,8 @@ func (c *Card) Legend() string {
 		rest = append(rest, overloaded+": overloaded; give a lower -rate.")
 	}
 	unreliable := func(s Speedup) bool { return s.Unreliable }
-	if slices.ContainsFunc(c.Lines, func(l *Line) bool { return l.disturbed || slices.ContainsFunc(l.Speedups[:], unreliable) }) {
+	marked := func(l *Line) bool { return l.disturbed || slices.ContainsFunc(l.Speedups[:], unreliable) }
+	if slices.ContainsFunc(c.Lines, marked) {
 		rest = append(rest, unreliableMark)
 	}
 	first := []string{"check: violations in recorded operations.", c.Method(), "±: 95 % interval."}

@@ -87,7 +87,8 @@ func (c *Card) curveOf(l *Line) (points []Point) {
 	for _, part := range c.values() {
 		if s := part.speedup(part.Line(l.Variant)); s.N > 0 && part.Baseline == c.Baseline {
 			value, _ := part.cases[Store][0].Row.Param(oltp.WorkKey)
-			points = append(points, Point{Variant: l.Variant, Line: l.Variant, Value: cmp.Or(value, "0"), OverBaseline: s})
+			p := Point{Variant: l.Variant, Line: l.Variant, Value: cmp.Or(value, "0"), OverBaseline: s}
+			points = append(points, p)
 		}
 	}
 	return points

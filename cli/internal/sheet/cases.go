@@ -91,11 +91,14 @@ func parameters(name string, specs []parameter.Spec, others map[string]string) m
 
 // memory returns what each long reader costs.
 func memory(r *result.Run) (list []record) {
+	metrics := []struct{ name, unit string }{
+		{scorecard.HeapGrowth, "MiB of heap growth"}, {oltp.RetainedVersions, "old versions"},
+	}
 	for _, row := range r.Measured() {
-		for _, m := range [][2]string{{scorecard.HeapGrowth, "MiB of heap growth"}, {oltp.RetainedVersions, "old versions"}} {
-			if x, ok := row.Metric(m[0]); ok {
+		for _, m := range metrics {
+			if x, ok := row.Metric(m.name); ok {
 				c := recordOf("memory", row)
-				c.unit, c.value = m[1], single(x)
+				c.unit, c.value = m.unit, single(x)
 				c.noteIf(slices.ContainsFunc(row.Slices, func(s result.Slice) bool { return s.Capped }), "capped")
 				list = append(list, c)
 			}

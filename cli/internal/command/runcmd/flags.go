@@ -40,7 +40,8 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	f.with.Define(fs)
 	f.stageFlags.define(fs)
 	fs.StringVar(&f.resume, "resume", "", "continue the interrupted run in `FILE` with its original flags")
-	fs.BoolVar(&f.quick, "quick", false, "a first look: short stages, few samples and a smaller store;\n\tthe microbenchmarks run only pinned and with the Go GC off")
+	fs.BoolVar(&f.quick, "quick", false, "a first look: short stages, few samples and a smaller store;\n"+
+		"\tthe microbenchmarks run only pinned and with the Go GC off")
 	fs.BoolVar(&f.details, "details", false, "also print the whole scorecard, and every workload, mode and metric")
 	fs.BoolVar(&f.costs, "costs", false, "check single operations of "+strings.Join(costs.Variants(), ", ")+"\n\tagainst their performance targets; -variant shows others")
 	fs.BoolVar(&f.explain, "explain", false, "record and print the variants' internal counters, such as retries")
