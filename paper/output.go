@@ -61,7 +61,7 @@ func (e *engine) summary(details bool) (value, error) {
 	if details {
 		return listing(card.Details(), f.path), nil
 	}
-	return listing(card.Text(), f.path), nil
+	return listing(card.Text(false), f.path), nil
 }
 
 func listing(text, from string) value {

@@ -125,7 +125,9 @@ func writeOutputs(w io.Writer, c *Comparison) error {
 			t.Row(format.Line(name), "", "", "", "", "", "", "", fmt.Sprintf("only in %c", "AB"[i]))
 		}
 	}
-	b.WriteString(t.String())
+	if len(c.listed())+len(c.OnlyA)+len(c.OnlyB) > 0 {
+		b.WriteString(t.String())
+	}
 	writeTotals(&b, c, whys)
 	for _, problem := range c.Problems {
 		fmt.Fprintf(&b, "Problem in %s\n", format.Line(problem))

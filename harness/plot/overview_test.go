@@ -160,3 +160,10 @@ func TestBarsGrowWithTheAmount(t *testing.T) {
 		t.Errorf("the bars of 0, 10 and 1000 bytes have the lengths %v", bars)
 	}
 }
+
+func TestChartsShareOneRanking(t *testing.T) {
+	d := newDrawing(scorecardtest.Run(scorecardtest.Three()...))
+	if card, sweeps := d.card(), d.sweeps(); d.card() != card || &d.sweeps()[0] != &sweeps[0] {
+		t.Error("each chart ranks the run again")
+	}
+}

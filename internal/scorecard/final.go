@@ -120,3 +120,13 @@ func recentred(s stats.Summary, median float64) stats.Summary {
 	s.Median, s.Lo, s.Hi = median, min(s.Lo, median), max(s.Hi, median)
 	return s
 }
+
+// NoFinalist returns a warning if the baseline that the user has named for r was not in its final.
+func NoFinalist(r *result.Run) []string {
+	named := r.About().Baseline
+	if m := rank.New(FinalCases(r)); m != nil && m.Baseline != named && slices.Contains(r.StoreRun().Variants(), named) {
+		return []string{named + " was no finalist, so the final and the curve over work are over " + m.Baseline +
+			"; give -baseline to xbench run."}
+	}
+	return nil
+}

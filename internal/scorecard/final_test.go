@@ -46,8 +46,7 @@ func contest(changed speeds, noise float64, seed uint64) *result.Run {
 }
 
 func flatText(r *result.Run, failed ...string) string {
-	c := Ranking(r, failed)
-	return strings.Join(strings.Fields(c.Text()+c.Details()), " ")
+	return strings.Join(strings.Fields(Ranking(r, failed).Text(true)), " ")
 }
 
 func TestStoreDecides(t *testing.T) {
@@ -121,7 +120,7 @@ func TestNoisyContests(t *testing.T) {
 		ratio := summary.Factor(c.speedup(leader).Median) + "× the throughput of rwmutex"
 		tabled := c.speedup(leader).Median / c.speedup(rival).Median
 		if !strings.Contains(c.headline(), ratio) || math.Abs(tabled-leader.paired(rival, Store).Median) > 1e-9 {
-			t.Fatalf("seed %d: the table differs from the ranking or the headline:\n%s", seed, c.Text())
+			t.Fatalf("seed %d: the table differs from the ranking or the headline:\n%s", seed, c.Text(true))
 		}
 		if c.choice.alternatives() == "epoch" {
 			chosen++

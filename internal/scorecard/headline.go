@@ -43,6 +43,9 @@ func (c *Card) besideReader() string {
 	if c.memory() == "" || c.gain() == "" {
 		return ""
 	}
+	if len(c.cases[Store]) > 1 {
+		return "Overall, " + c.gain() + "."
+	}
 	return "Beside it, " + c.gain() + "."
 }
 
@@ -52,24 +55,36 @@ func (c *Card) gain() string {
 	if c.speedup(l).N == 0 {
 		return ""
 	}
-	subject := l.Variant
-	if c.wins(l) && len(only(c.Lines, c.wins)) == 1 && c.choice.outcome != allTie && c.held() == nil {
-		subject = "it"
+	subject, s := l.Variant+" has", c.speedup(l)
+	switch sole := c.wins(l) && len(only(c.Lines, c.wins)) == 1; {
+	case c.choice.outcome == decided && !c.wins(l) && slices.Contains(c.choice.tied, l):
+		subject = l.Variant + " only ties, with"
+	case sole && c.choice.outcome != allTie && c.held() == nil:
+		subject = "it has"
 	}
-	text := fmt.Sprintf("%s has %s× the throughput of %s", subject, summary.Factor(c.speedup(l).Median), c.Baseline)
+	ratio := summary.Factor(s.Median) + "×"
+	if !s.Short() && s.Spread() > vagueness { // the table has every interval
+		ratio = s.times()
+	}
+	text := fmt.Sprintf("%s %s the throughput of %s", subject, ratio, c.Baseline)
 	if !c.onStoreStage() {
 		text += " " + c.phrase(c.deciding())
 	}
 	if settings := c.deciding(); len(settings) > 1 && slices.Contains(settings, Store) { // an older release's mean
-		text += ", and " + summary.Factor(l.Speedups[Store].Median) + "× in the store alone"
+		text += " (" + summary.Factor(l.Speedups[Store].Median) + "× in the store)"
 	}
 	if ns := c.transactionTime(l); ns > 0 {
 		text += " when a transaction takes " + duration(ns)
 	}
-	if s := c.withWork(l); s.N > 0 {
-		text += ", and " + s.times() + " with " + duration(float64(typicalWork)) + " more work"
+	work := " with " + duration(float64(typicalWork)) + " more work"
+	switch s := c.withWork(l); {
+	case s.N == 0:
+		return text
+	case s.Short(), s.Lo > 1+rank.Margin, s.Hi*(1+rank.Margin) < 1:
+		return text + ", and " + s.times() + work
+	default:
+		return text + ", but no clear lead (" + c.cell(l, s) + ")" + work
 	}
-	return text
 }
 
 // transactionTime returns the CPU time of a commit in the store, in ns. It is that of l or the baseline, whichever is
@@ -96,7 +111,8 @@ func (c *Card) hasParameter(key string) bool {
 
 // addWork keeps a reader from taking the gain for that of a real engine, if the run has no figure for that.
 func (c *Card) addWork() string {
-	if l := c.challenger(); c.speedup(l).N == 0 || c.withWork(l).N > 0 || c.hasParameter(oltp.WorkKey) {
+	if l := c.challenger(); c.speedup(l).N == 0 || c.withWork(l).N > 0 || c.hasParameter(oltp.WorkKey) ||
+		c.hasParameter("flush") {
 		return ""
 	}
 	return "Longer transactions shrink the difference; measure that with -workload ycsb-a/work=20us."

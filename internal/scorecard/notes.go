@@ -106,6 +106,7 @@ func (c *Card) Warnings() (warnings []string) {
 		c.facts.Baseline+" has no figures, so the baseline is "+c.Baseline+".")
 	add(len(c.choice.basis) > 0 && !slices.Equal(settings, c.choice.basis),
 		"The baseline has not run all workloads of the ranking, so the speed-ups cover only a part; name another one.")
+	warnings = append(warnings, NoFinalist(c.run)...)
 	those(func(l *Line) bool { return !l.Failed && !c.run.Partial && settings != nil && !l.has(settings) },
 		"There is no speed-up for %s, which did not run these workloads in full.")
 	add(len(c.run.Checks) == 0, "This run did not check correctness.")
@@ -150,7 +151,7 @@ func (c *Card) Disclaimer() string {
 		return sentences(models, sentences(CheckNotes(c.run.Checks)...))
 	}
 	if len(only(c.Lines, c.isModel)) > 1 {
-		models = "Only our models."
+		models = "Our models."
 	}
 	if models != "" {
 		models = "†" + models

@@ -2,6 +2,7 @@ package scorecard
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"xidlab/harness/result"
@@ -17,13 +18,16 @@ import (
 // HeapGrowth names the metric of a case with a long reader, in MiB.
 const HeapGrowth = "heap-growth-MiB"
 
-// held returns the case with the longest reader, or nil.
+// held returns the case with the longest reader, or nil. Among several, it is the one that needs the most memory.
 func (c *Card) held() (found *rank.Case) {
-	longest := 0.0
+	most := []float64{0, math.Inf(1)}
 	for i, b := range c.cases[Store] {
 		value, _ := b.Row.Param("hold")
-		if hold, _ := parameter.Number(value); hold > longest {
-			found, longest = &c.cases[Store][i], hold
+		hold, _ := parameter.Number(value)
+		for _, e := range b.Entries {
+			if heap, _ := e.Row.Metric(HeapGrowth); slices.Compare([]float64{hold, heap}, most) > 0 {
+				found, most = &c.cases[Store][i], []float64{hold, heap}
+			}
 		}
 	}
 	return found
@@ -69,6 +73,9 @@ func (c *Card) memory() string {
 		return ""
 	}
 	hold, _ := b.Row.Param("hold")
+	if len(c.cases[Store]) > 1 {
+		hold += " beside " + b.Row.FullName()
+	}
 	if growth := c.perVariant(func(l *Line) string { return heapGrowth(b, l) }); growth != "" {
 		return fmt.Sprintf("a reader that stays open for %s grows the heap by %s", hold, growth)
 	}

@@ -32,20 +32,29 @@ func present(sentences ...string) []string {
 	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
 }
 
+// usersLine returns the user's first design. It is nil if that is the baseline, or if the user has named a baseline.
+func (c *Card) usersLine() *Line {
+	own := only(c.Lines, func(l *Line) bool { return l.users && l.hasFigure() })
+	if len(own) == 0 || c.facts.Baseline != "" || own[0].Variant == c.Baseline {
+		return nil
+	}
+	return own[0]
+}
+
 // usersDesign compares the choice with the user's first design, unless the headline has done so.
 func (c *Card) usersDesign() string {
-	own := only(c.Lines, func(l *Line) bool { return l.users && l.hasFigure() })
-	if len(own) == 0 || c.facts.Baseline != "" || own[0].Variant == c.Baseline || c.challenger() == nil {
+	own := c.usersLine()
+	if own == nil || c.challenger() == nil {
 		return ""
 	}
-	hint, leader := "For the gains over your design, give -baseline "+own[0].Variant+".", c.choice.leader()
+	hint, leader := "For the gains over your design, give -baseline "+own.Variant+".", c.choice.leader()
 	switch {
 	case c.Swept():
 		return hint
-	case leader == own[0], c.against(leader, own[0]) == "":
+	case leader == own, c.challenger() == own, c.against(leader, own) == "":
 		return ""
 	}
-	return leader.Variant + " has " + c.against(leader, own[0]) + ". " + hint
+	return leader.Variant + " has " + c.against(leader, own) + ". " + hint
 }
 
 func (ch choice) alternatives() string { return format.List(names(ch.chosen), "or") }
@@ -91,6 +100,9 @@ func (c *Card) leftOut() string {
 	return "The ranking leaves out " + format.List(left, "and") + "."
 }
 
+// vagueness is the width of an interval beyond which a figure is too imprecise.
+const vagueness = 3 * rank.Margin
+
 // precision says how far the headline's ratio can be trusted.
 func (c *Card) precision() string {
 	ch := c.choice
@@ -104,7 +116,7 @@ func (c *Card) precision() string {
 	tied := names(c.unfolded(only(c.Lines, func(l *Line) bool { return slices.Contains(ch.tied, l) })))
 	vague := func(l *Line) bool {
 		lead := ch.ranked[0].paired(l, ch.basis...)
-		return max(lead.Hi, 1/lead.Lo) > 1+3*rank.Margin
+		return max(lead.Hi, 1/lead.Lo) > 1+vagueness
 	}
 	switch {
 	case len(tied) < 2:

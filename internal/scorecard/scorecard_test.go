@@ -85,7 +85,7 @@ func TestNoWarningIsDropped(t *testing.T) {
 	for i := 3; i < 10; i++ {
 		r.Endurance[i].Grows = true
 	}
-	text := New(r, nil).Text()
+	text := New(r, nil).Text(false)
 	tooWide := func(l string) bool { return format.Width(l) > 100 }
 	if slices.ContainsFunc(strings.Split(text, "\n"), tooWide) || strings.Contains(text, "\x1b") ||
 		strings.Count(text, "Warning: A caveat") != 40 || strings.Count(flatText(r), "grows by") != 7 {
@@ -110,7 +110,8 @@ func TestSessionsOnly(t *testing.T) {
 	const others = "osic and hekaton cannot do Status"
 	for speed, want := range map[float64][]string{
 		3: {"hekaton 0 in 250k - - 3.00±0% 3.00±0%", "epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0%", others,
-			"Choose hekaton: it has 3.00× the throughput of rwmutex when measured with sessions and in the store, and 3.00× in the store alone.",
+			"Choose hekaton: it has 3.00× the throughput of rwmutex when measured with sessions and in the store",
+			"(3.00× in the store).",
 			"If you need one of these, choose epoch."},
 		1: {"Choose epoch: it has 1.50× the throughput of rwmutex when measured", "1.20× the throughput of sharded", others},
 	} {

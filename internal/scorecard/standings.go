@@ -100,7 +100,7 @@ func (c *Card) Standings() (list []Standing) {
 		return nil
 	}
 	for _, l := range c.unfolded(c.Lines) {
-		s := Standing{Line: l, Speedup: c.speedup(l), Marked: c.wins(l) || l.users}
+		s := Standing{Line: l, Speedup: c.speedup(l), Marked: c.wins(l) && c.choice.outcome != allTie || l.users}
 		if held := c.held(); held != nil {
 			s.Held = held.Entries[l.Variant].Row
 		}
@@ -183,6 +183,9 @@ func (c *Card) Scope() string {
 	text := "Throughput " + c.phrase(c.deciding()) + "; " + cases[0].Row.Mode() + "; " + c.cpus(cases) + "."
 	if c.onStoreStage() {
 		text = "In-memory " + strings.Join(c.families(cases), ", ") + "; " + c.cpus(cases) + "."
+	}
+	if held := c.held(); held != nil && len(cases) > 1 {
+		text += " Memory on " + held.Row.FullName() + "."
 	}
 	var heads []string
 	for _, l := range only(c.Lines, c.folded) {

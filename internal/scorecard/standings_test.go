@@ -75,7 +75,7 @@ func TestTransactionTimeNeedsBusyCPUs(t *testing.T) {
 		"mix 2 rwmutex=1 epoch=4":           "takes 500 ns.|Longer transactions",
 		"mix 2 rwmutex=4 epoch=1":           "takes 500 ns.", // that of the faster one
 		"mix/work=20us 2 rwmutex=1 epoch=4": "takes 500 ns.|!Longer transactions",
-		"mix/flush=1ms 2 rwmutex=1 epoch=4": "!takes",
+		"mix/flush=1ms 2 rwmutex=1 epoch=4": "!takes|!Longer transactions",
 		"a 2 rwmutex=1 epoch=4":             "!takes|Longer transactions",
 	} {
 		says(t, answer(namedRun(rows)), want)
@@ -95,6 +95,9 @@ func TestNamedBaseline(t *testing.T) {
 		r.Facts.Baseline = baseline
 		says(t, flatText(r), want)
 	}
+	r.Final, r.Facts.Baseline = storeRows("mix 2 rwmutex=1 sharded=2 epoch=3 engine=1"), "readview"
+	says(t, flatText(r), "Warning: readview was no finalist, so the final and the curve over work are over rwmutex")
+	r.Final = nil
 	r.Rows, r.Facts.Baseline = rows("a 2 rwmutex=1 epoch=2"), "engine" // which has run only in the store
 	says(t, flatText(r), "it has 3.00× the throughput of engine|!Warning: engine")
 
@@ -138,10 +141,43 @@ func TestLongReaderLeadsWithMemory(t *testing.T) {
 	says(t, flatText(r), "and ≥98.0 MiB with rwmutex|rwmutex ≥98.0 MiB ≥98k")
 	says(t, answer(r.Without([]string{"rwmutex"})), "only epoch was measured, and a reader|70.0 MiB with epoch.")
 
+	r = held("ycsb-a/hold=2s 2 rwmutex=1 epoch=3; ycsb-a/ops=9/hold=2s 2 rwmutex=1 epoch=3; tpc-b/hold=2s 2 rwmutex=1 epoch=3", "")
+	says(t, flatText(r), "for 2s beside ycsb-a/ops=9/hold=2s grows the heap by 100 MiB with epoch|Overall, epoch has|"+
+		"Memory on ycsb-a/ops=9/hold=2s.")
+
 	r = held("ycsb-a/reads=9 2 rwmutex=9 epoch=9; ycsb-a 2 rwmutex=2 epoch=4; ycsb-a/hold=2s 2 rwmutex=1 epoch=3; "+
 		"ycsb-a/hold=500ms 2 rwmutex=9 epoch=1", "hold")
 	says(t, flatText(r), opening+" That reader changes the throughput by about -25% with epoch and -50% with rwmutex.|"+
 		"epoch 70.0 MiB 70k 3.00±0%")
+	for _, row := range r.Rows {
+		for i := range row.Slices {
+			row.Slices[i].Contamination.CoRun = 0.7
+		}
+	}
+	r.Busy = true
+	says(t, flatText(r), "70k ?3.00±0%|machine was busy")
+}
+
+func TestHeadlineClaimsNoMoreThanItsInterval(t *testing.T) {
+	for speeds, want := range map[string]string{
+		"epoch=2,3,4":           "Choose epoch: it has 3.00× (±34%) the throughput of rwmutex",
+		"epoch=2 hekaton=1.02":  "Choose epoch: it has 2.00× the throughput",
+		"hekaton=1.02 slow=0.5": "Choose rwmutex: hekaton only ties, with 1.02× the throughput of rwmutex",
+		"engine=0.5":            "Choose rwmutex: engine has 0.50×|!rwmutex has",
+	} {
+		says(t, answer(namedRun("mix 2 rwmutex=1 "+speeds)), want)
+	}
+	if got := order(namedRun("mix 2 rwmutex=1 epoch=1.01")); got != "epoch rwmutex" {
+		t.Errorf("a tie of all has a colour: %s", got)
+	}
+}
+
+// Each value needs a whole ranking, and the verdict asks for them often.
+func TestValuesAreRankedOnce(t *testing.T) {
+	c := Ranking(ownMixRun("ycsb-a 2 stamps=1 pipeline=2; ycsb-a/ops=9 2 stamps=1 pipeline=2", "ops"), nil)
+	if c.values()[0] != c.adoptable().values()[0] {
+		t.Error("a value is ranked again")
+	}
 }
 
 func TestConflictsAndSharedCPUsAreWarnings(t *testing.T) {

@@ -172,20 +172,28 @@ func (c *Card) Legend() string {
 	return strings.Join(present(append(first, rest...)...), " ")
 }
 
-// Text returns the verdict, the short table and the warnings for a terminal.
-func (c *Card) Text() (text string) {
+// Text returns the verdict, the short table and the warnings for a terminal. With details, the whole table
+// and the limits follow.
+func (c *Card) Text(details bool) (text string) {
 	for _, p := range c.Recommendation() {
 		text += paragraph("", p)
 	}
 	if heads, rows := c.Table(); rows != nil {
 		text += "\n" + table(heads, rows) + paragraph("", c.Scope())
 	}
-	text += paragraph("", sentences(c.Disclaimer(), "More with -details."))
+	if details {
+		text += paragraph("", c.Disclaimer())
+	} else {
+		text += paragraph("", sentences(c.Disclaimer(), "More with -details."))
+	}
 	for i, warning := range c.Warnings() {
 		if i == 0 {
 			text += "\n"
 		}
 		text += paragraph("Warning: ", warning)
+	}
+	if details {
+		text += "\n" + c.Details()
 	}
 	return text
 }

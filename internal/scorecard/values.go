@@ -36,7 +36,7 @@ func (c *Card) rankValues() (cards []*Card) {
 	for _, label := range labels {
 		part := *c.run
 		part.Stages = result.Stages{Checks: part.Checks, Endurance: part.Endurance, Choices: part.Choices,
-			RanksByStore: true, Facts: &facts}
+			Busy: part.Busy, Unpinned: part.Unpinned && c.Swept(), RanksByStore: true, Facts: &facts}
 		if part.Rows, part.Store = nil, rows[label]; c.Swept() {
 			part.Rows, part.Store = rows[label], nil
 		}
@@ -191,6 +191,9 @@ func (c *Card) verdictOver(base *Line) string {
 	}
 	ratio := best.Over(base, Store)
 	gain := Speedup{ratio, best.Speedups[Store].Unreliable}.times() + " the throughput of " + base.Variant
+	if own := c.usersLine(); own != nil && own != best && best.Over(own, Store).N > 0 {
+		gain += ", and " + Speedup{Summary: best.Over(own, Store)}.times() + " that of " + own.Variant
+	}
 	if other := c.bestWithXids(); c.condition != "" && other != nil && other != base && other.Over(base, Store).N > 0 {
 		gain += "; " + other.Variant + " has " + summary.Factor(other.Over(base, Store).Median) + "×"
 	}

@@ -124,7 +124,8 @@ func TestValuesRespectObjections(t *testing.T) {
 func TestValuesStayInTheUsersClass(t *testing.T) {
 	r := ownMixRun("ycsb-a/ops=1 2 rwmutex=2 stamps=1 pipeline=3 epoch=9; "+
 		"ycsb-a/ops=2 2 rwmutex=2 stamps=6 pipeline=3 epoch=9", "ops")
-	says(t, answer(r), "At ops=1, choose pipeline, with 1.50× (±0%) the throughput of rwmutex|give -baseline stamps.")
+	says(t, answer(r), "At ops=1, choose pipeline, with 1.50× (±0%) the throughput of rwmutex, "+
+		"and 3.00× (±0%) that of stamps|give -baseline stamps.")
 	named := ownMixRun("mix 2 epoch=1", "ops")
 	named.Rows, named.Facts.Baseline = r.Rows, "stamps"
 	says(t, answer(named), "among the designs for rows with commit timestamps and no xids (measured on 2 CPUs). "+
@@ -145,7 +146,7 @@ func TestCurveOverWork(t *testing.T) {
 	r.Work = storeRows("ycsb-a/work=0 2 rwmutex=1 epoch=2; ycsb-a/work=0 256 rwmutex=1 epoch=8; " +
 		"ycsb-a/work=20us 2 rwmutex=1 epoch=1,1.2; ycsb-a/work=20us 256 rwmutex=1 epoch=1,1.2")
 	says(t, answer(r), "Choose epoch: it has 3.00× the throughput of rwmutex when a transaction takes 670 ns, "+
-		"and 1.10× (±10%) with 20 µs more work.|!Longer transactions")
+		"but no clear lead (1.10±10%) with 20 µs more work.|!Longer transactions")
 	says(t, flatText(r), "added to ycsb-a on 2 and 256 workers. At work=0, choose epoch, with 4.00×|"+
 		"At work=20us, epoch has no clear lead|This curve holds for 6 CPUs.")
 	if got := outline(Sweeps(r), "epoch"); !strings.Contains(got, "ycsb-a/256@0 8.00") {

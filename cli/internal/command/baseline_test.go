@@ -38,11 +38,12 @@ func TestOneBaselineEverywhere(t *testing.T) {
 	if testfile.Read(t, file) != stored {
 		t.Error("-baseline has changed the result file")
 	}
-	expect("report -baseline osic", exit.Usage, `-baseline "osic": name one of epoch, rwmutex, sharded/shards=2`)
-	expect("plot -baseline osic -o p", exit.Usage, "name one of")
+	expect("report -baseline osic", exit.Usage, `-baseline "osic": name exactly one of epoch, rwmutex, sharded/shards=2`)
+	expect("plot -baseline osic -o p", exit.Usage, "name exactly one of")
 	expect("plot -baseline epoch", exit.Usage, "would overwrite")
-	expect(run+"-baseline sharded/shards=4", exit.Usage, "name one of", "-variant")
-	expect(run+"-variant epoch -baseline rwmutex,sharded", exit.Usage, "name one of")
+	expect(run+"-baseline sharded/shards=4", exit.OK, "speed-up over sharded/shards=4", "procarray")
+	expect(run+"-baseline nobody", exit.Usage, "name exactly one of")
+	expect(run+"-variant epoch -baseline rwmutex,sharded", exit.Usage, "name exactly one of")
 	expect("run -costs -baseline epoch", exit.Usage, "leave out -baseline")
 }
 

@@ -25,7 +25,7 @@ func BaselineAmong(name string, variants []string) (string, error) {
 	if stored, err := StoredName(name, variants); err == nil && slices.Contains(variants, stored) {
 		return stored, nil
 	}
-	return "", fmt.Errorf("-baseline %q: name one of %s, or measure it with xbench run -variant",
+	return "", fmt.Errorf("-baseline %q: name exactly one of %s, or measure it with xbench run -variant",
 		name, format.Line(strings.Join(variants, ", ")))
 }
 

@@ -58,7 +58,7 @@ func sentence(c *compare.Comparison, noun string) string {
 		}
 	}
 	if decided == nil {
-		decided = []string{fmt.Sprintf("%s cannot be told from %s in %s", b, a, share(total))}
+		decided = []string{fmt.Sprintf("No %s decides whether %s is faster than %s", noun, b, a)}
 	}
 	for _, rest := range []struct {
 		n    int
@@ -79,26 +79,26 @@ func sentence(c *compare.Comparison, noun string) string {
 
 // remedy returns the command for the cases that lack only samples or precision, or "".
 func (f finding) remedy() string {
-	samples := 0
+	samples, where := 0, ""
 	for _, c := range []*compare.Comparison{f.Comparison, f.Store} {
 		for _, l := range cmp.Or(c, new(compare.Comparison)).Lines {
 			need := stats.Need(1 - (1-c.Each)/2)
 			if l.Verdict == compare.Undecided && (l.N < need || l.Lo <= 1+c.Margin && l.Hi >= 1/(1+c.Margin)) {
-				samples = max(samples, 2*need, 2*(l.N+l.Dropped)) // external load costs some
+				if samples = max(samples, 2*need, 2*l.N); l.Dropped > l.N { // external load costs some
+					where = " on an idle machine"
+				}
 			}
 		}
 	}
 	switch {
-	case samples == 0:
+	case samples == 0, f.GoTest: // the reasons of such cases name a -count
 		return ""
-	case f.GoTest:
-		return fmt.Sprintf("To decide more, repeat both with go test -bench . -count %d", samples)
 	case len(f.command) < 2:
-		return fmt.Sprintf("To decide more, repeat both with xbench run -slices %d", samples)
+		return fmt.Sprintf("To decide more, repeat both runs%s with -slices %d.", where, samples)
 	}
 	command := slices.Concat(without(f.command, "variant", "slices", "baseline"),
 		[]string{"-variant", f.A.Variant + "," + f.B.Variant, "-slices", fmt.Sprint(samples)})
-	return "This command decides more: " + format.Command(command)
+	return "This command decides more" + where + ": " + format.Command(command)
 }
 
 // without returns a command line less some flags that take a value.

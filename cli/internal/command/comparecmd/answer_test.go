@@ -26,7 +26,7 @@ func TestSentence(t *testing.T) {
 		"fff":   "b is faster than a in all 3 cases.",
 		"e":     "b is as fast as a in the only case.",
 		"ffesu": "b is slower than a in 1 of 5 cases, faster in 2 and as fast in 1 (1 undecided).",
-		"uu":    "b cannot be told from a in all 2 cases (2 undecided).",
+		"uu":    "No case decides whether b is faster than a (2 undecided).",
 	} {
 		if got := sentence(comparison(verdicts), "case"); got != want {
 			t.Errorf("%s: %s", verdicts, got)
@@ -57,6 +57,10 @@ func TestAnswerComesFirst(t *testing.T) {
 	}
 	if got := text(finding{Comparison: comparison("fu")}); !strings.Contains(got, "case-u") {
 		t.Errorf("a single undecided case is not listed: %s", got)
+	}
+	disturbed := comparison("u")
+	if disturbed.Lines[0].Dropped = 30; !strings.Contains(text(finding{Comparison: disturbed}), "idle machine with -slices 18") {
+		t.Error(text(finding{Comparison: disturbed}))
 	}
 	unequal := comparison("fu") // more samples would not help
 	unequal.Lines[1].N, unequal.Lines[1].Lo, unequal.Lines[1].Hi = 99, 2, 3

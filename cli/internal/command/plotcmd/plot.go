@@ -20,6 +20,7 @@ import (
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
 )
 
 // plotFlags are the flags of xbench plot.
@@ -78,6 +79,9 @@ EXIT CODES
 		runs, err := f.load(files)
 		if err != nil {
 			return exit.UsageError(err)
+		}
+		for _, r := range runs {
+			inv.Note(scorecard.NoFinalist(r)...)
 		}
 		switch ext := f.extension(); {
 		case f.out == "" && f.selects():

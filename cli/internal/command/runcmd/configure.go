@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"xidlab/cli/internal/command/base"
@@ -72,17 +73,16 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		}
 		variant = costVariants(inv, f)
 	}
+	if variant == "" && base.Tuned(f.baseline) { // all variants, and one more
+		variant = strings.Join(append(variantNames(inv.Variants), f.baseline), ",")
+	}
 	chosen, err := inv.ChosenVariants(variant)
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
 	chosen = inv.Resolved(chosen)
 	cfg.Variants = base.Measured(chosen)
-	var names []string
-	for _, v := range chosen {
-		names = append(names, v.Name)
-	}
-	baseline, err := base.BaselineAmong(f.baseline, names)
+	baseline, err := base.BaselineAmong(f.baseline, variantNames(chosen))
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
@@ -177,6 +177,13 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		plan.output.costs, plan.output.models = judgedVariants(inv, f, cfg), variant
 	}
 	return plan, nil
+}
+
+func variantNames(list []variants.Variant) (names []string) {
+	for _, v := range list {
+		names = append(names, v.Name)
+	}
+	return names
 }
 
 // chosenModes returns each mode once. By default the first has the Go GC off, because

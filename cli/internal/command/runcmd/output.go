@@ -176,10 +176,8 @@ func conclusion(card *scorecard.Card, r *result.Run, answer []string, details bo
 		}
 		return text + checkNotes(r)
 	}
-	switch text = card.Text(); {
-	case details:
-		return text + "\n" + card.Details()
-	case s == nil, r.Scorecard && !r.About().Named:
+	switch text = card.Text(details); {
+	case details, s == nil, r.Scorecard && !r.About().Named:
 		return text
 	case r.Scorecard, len(s.Panels) > 1, len(s.Panels[0].Cases) > 1:
 		return text + "\n" + s.Matrix()

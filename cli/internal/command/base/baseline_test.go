@@ -1,0 +1,29 @@
+package base
+
+import (
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+	"xidlab/internal/scorecard"
+	"xidlab/internal/test/scorecardtest"
+)
+
+// Medians of ratios are not transitive: a is ahead of b over rwmutex, but behind it over b.
+func TestAnotherBaselineKeepsTheChoice(t *testing.T) {
+	r := scorecardtest.Run()
+	r.Stages = result.Stages{RanksByStore: true, Facts: &result.RunFacts{Named: true, OneRule: true}}
+	for i, speeds := range [][]float64{{0.5, 0.5, 0.5}, {1, 4, 7}, {2, 3, 9}} {
+		row := scorecardtest.Row([]string{"rwmutex", "a", "b"}[i], "txn", 2, 24, 1)
+		for k := range row.Slices {
+			row.Slices[k].Seconds /= speeds[k%3]
+		}
+		r.Rows = append(r.Rows, row)
+	}
+	if err := SetBaseline("b", r); err != nil {
+		t.Fatal(err)
+	}
+	if got := scorecard.Ranking(r, nil).Recommendation()[0]; !strings.HasPrefix(got, "Choose a or b: a has 0.78×") {
+		t.Error(got)
+	}
+}
