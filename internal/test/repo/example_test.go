@@ -87,11 +87,11 @@ func (s shell) followReadme() {
 	want := [][]string{
 		{`mine: conformance suite: [1-9]\d* passed, 0 failed`, `skipped for lack of (?s:.*)core.Retainer`},
 		{`mine`, `complete`},
-		{`rwmutex .* procarray .* mine\n`, `Skipped\s+for\s[^:]*\bmine\b[^:]*:(?s:.*)\sretain\s+\(needs\s+core.Retainer\)`},
+		{`rwmutex .* procarray .* mine\n`, `Warning: mine lacks Retainer`, `leaves\s+out\s+retain`},
 		{`report.html`},
 	}
 	if testsize.Long() { // all workloads, and so a scorecard
-		want[2] = []string{`\nmine +0 in .* grows\n`, `mine does not run .*core.Retainer`}
+		want[2] = []string{`\nmine +\S+ +\S+ +grows\n`, `mine does not run .*core.Retainer`}
 	}
 	for i, line := range slices.Collect(strings.Lines(block(s.T, testfile.Read(s.T, "README.md"), "sh", 2))) {
 		s.expect(shortened(line), 0, want[i]...)
