@@ -20,7 +20,7 @@ type exception struct {
 	used    bool
 }
 
-var exceptionLine = regexp.MustCompile(`^([0-9a-f]{7}) +(\S+) +(\S+) +(\S.*)$`)
+var exceptionLine = regexp.MustCompile(`^([0-9a-f]{7,}) +(\S+) +(\S+) +(\S.*)$`)
 
 // parseExceptions returns the exceptions of one release. Each paragraph must start with a comment.
 func parseExceptions(text, release string) (list []*exception, err error) {
