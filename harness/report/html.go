@@ -67,13 +67,14 @@ func WriteHTML(w io.Writer, r *Report) error {
 
 // render keeps the plots in drawn, because a later level needs only parts of them.
 func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) {
+	lead, beside := r.firstPlots()
 	draw := func(f *Figure) (drawing, error) {
 		folded := slices.ContainsFunc(r.Sections, func(s *Section) bool { return s.Folded && slices.Contains(s.Blocks, Block(f)) })
 		if folded && level >= noFoldedPlots || level >= fewPlots && plotsBefore(r, f) >= mostPlots {
 			return drawing{}, nil
 		}
 		overview := f == r.Overview && (r.Scorecard == nil || level < noTooltips)
-		opens := f == r.opening.Lead || f == r.opening.Beside || f == r.Curve
+		opens := f == lead || f == beside || f == r.Curve
 		alternatives := overview || opens || !folded && level == fullDetail
 		d, ok := drawn[f]
 		if !ok {
@@ -105,10 +106,12 @@ func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) 
 	err = t.Execute(&b, struct {
 		*Report
 		opening
-		Style      template.CSS
-		Script     template.JS
-		ScriptHash string
-	}{r, r.opening, template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
+		Lead, Beside *Figure
+		Style        template.CSS
+		Script       template.JS
+		ScriptHash   string
+	}{r, r.opening, lead, beside, template.CSS(colours + style + hiding(r.Variants)), template.JS(source),
+		base64.StdEncoding.EncodeToString(hash[:])})
 	return b.Bytes(), err
 }
 

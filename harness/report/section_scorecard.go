@@ -10,12 +10,20 @@ import (
 
 // An opening is the part of a report that only a run with a ranking has.
 type opening struct {
-	Lead       *Figure // the main plot, or nil
-	Beside     *Figure // follows it, beside the table if there is room; or nil
-	Table      *Table  // the short one, or nil
-	Disclaimer Text    // stands for the notes of a missing table
-	Hollow     bool    // a bar is unreliable
-	Limits     []Text  // those that every run has
+	memory, sweep, work *Figure // each may be nil
+
+	Table      *Table // the short one, or nil
+	Disclaimer Text   // stands for the notes of a missing table
+	Hollow     bool   // a bar is unreliable
+	Limits     []Text // those that every run has
+}
+
+// firstPlots returns the main plot and the one that follows it. Either may be nil.
+func (r *Report) firstPlots() (lead, beside *Figure) {
+	if r.opening.memory != nil {
+		return r.opening.memory, r.Slide
+	}
+	return cmp.Or(r.opening.sweep, r.Slide), r.opening.work
 }
 
 // openWith gives r the tables and the plots of the main run's verdict.
@@ -30,11 +38,9 @@ func (m *model) openWith(card *scorecard.Card, r *Report) {
 		return nil
 	}
 	r.Overview, r.Slide, o.Limits = m.overview(run), first("scorecard"), literals(card.Limits())
-	o.Lead, o.Beside = r.Slide, first("sweep-work-mean")
-	if memory := first("reader-heap"); memory != nil {
-		o.Lead, o.Beside = memory, r.Slide
-	} else if key, _, _ := strings.Cut(run.About().Swept, ","); card.Swept() {
-		o.Lead = first("sweep-"+key+"-baseline", when(key == "ops", "length-baseline"))
+	o.memory, o.work = first("reader-heap"), first("sweep-work-mean")
+	if key, _, _ := strings.Cut(run.About().Swept, ","); card.Swept() {
+		o.sweep = first("sweep-"+key+"-baseline", when(key == "ops", "length-baseline"))
 	}
 	if heads, rows := card.Table(); rows != nil {
 		var variants []string

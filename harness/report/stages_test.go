@@ -96,3 +96,16 @@ func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 		}
 	}
 }
+
+// A program may edit a report before it writes the page, or build one of its own.
+func TestPageFollowsTheFieldSlide(t *testing.T) {
+	r := of(t, scorecardtest.Run(scorecardtest.Three()...))
+	own := &Report{Scorecard: r.Scorecard, Slide: r.Slide}
+	r.Sections, r.Slide = nil, nil
+	for report, want := range map[*Report]bool{own: true, r: false} {
+		var page strings.Builder
+		if err := WriteHTML(&page, report); err != nil || strings.Contains(page.String(), "scorecard.svg") != want {
+			t.Errorf("the page should have the plot: %v (%v)", want, err)
+		}
+	}
+}
