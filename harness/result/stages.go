@@ -39,8 +39,8 @@ type Stages struct {
 	Concluded bool `json:"concluded,omitempty"`
 
 	Facts *RunFacts `json:"facts,omitempty"`
-	// Choices has the rankings of a concluded run, so that it keeps its verdict under later rules. The first is the
-	// one among all variants. Releases up to 0.6.0 recorded none.
+	// Choices has the rankings of a concluded run, so that it keeps its verdict under later rules. The one among all
+	// variants comes first. Releases up to 0.6.0 recorded none.
 	Choices []Choice `json:"choices,omitempty"`
 }
 

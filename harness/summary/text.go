@@ -126,16 +126,7 @@ func (s *Summary) row(c Case, compact bool) []string {
 	return row
 }
 
-func throughput(c Cell) string {
-	rate := stats.Summarize(c.rates).Median
-	for _, unit := range []string{"/s", "k/s", "M/s"} {
-		if rate < 999.5 {
-			return format.Digits(rate) + unit
-		}
-		rate /= 1000
-	}
-	return format.Digits(rate) + "G/s"
-}
+func throughput(c Cell) string { return format.Scaled(stats.Summarize(c.rates).Median) + "/s" }
 
 func interval(x stats.Summary) string {
 	if x.Short() {

@@ -92,3 +92,12 @@ func Duration(ns float64) (x float64, unit string) {
 func PlusMinus(share float64) string {
 	return "±" + strconv.Itoa(int(math.Ceil(100*share-1e-9))) + "%"
 }
+
+// Scaled writes three digits and a prefix of the metric system: "594k".
+func Scaled(x float64) string {
+	prefixes := []string{"", "k", "M", "G"}
+	for ; x >= 999.5 && len(prefixes) > 1; x = max(x/1000, 1) {
+		prefixes = prefixes[1:]
+	}
+	return Digits(x) + prefixes[0]
+}

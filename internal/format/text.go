@@ -71,17 +71,23 @@ func Codes(names []string) (spans []string) {
 // nobody else's.
 func Command(args []string) string {
 	var words []string
-	for i := 0; i < len(args); i++ {
-		name, _, joined := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
-		if strings.HasPrefix(args[i], "-") && slices.Contains([]string{"o", "save"}, name) {
-			if !joined {
-				i++
-			}
-			continue
-		}
-		words = append(words, quoted(args[i]))
+	for _, arg := range WithoutFlags(args, "o", "save") {
+		words = append(words, quoted(arg))
 	}
 	return strings.Join(words, " ")
+}
+
+// WithoutFlags returns a command line less some flags that take a value.
+func WithoutFlags(args []string, flags ...string) (rest []string) {
+	for i := 0; i < len(args); i++ {
+		name, _, joined := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
+		if !strings.HasPrefix(args[i], "-") || !slices.Contains(flags, name) {
+			rest = append(rest, args[i])
+		} else if !joined {
+			i++
+		}
+	}
+	return rest
 }
 
 // quoted quotes what a shell would not take as it is.

@@ -1,6 +1,7 @@
 package rank
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ const UnequalWork = "session-horizon compares unequal work: a manager with only 
 // With brief, a long list has only its last two features, which matter most to a database.
 func MissingFeatures(r *result.Run, variants []string, brief bool) string {
 	var ends []string
-	who := map[string][]string{}
+	who, singular := map[string][]string{}, map[string]string{}
 	for _, v := range variants {
 		facts, lacks := r.AboutVariant(v), []string(nil)
 		for _, f := range format.Features {
@@ -26,7 +27,9 @@ func MissingFeatures(r *result.Run, variants []string, brief bool) string {
 		}
 		end := " cannot do " + format.List(lacks, "or") + "."
 		if more := len(lacks) - 2; brief && more > 1 {
-			end = fmt.Sprintf(" lack %s and %d more features.", strings.Join(lacks[more:], ", "), more)
+			what := fmt.Sprintf("%s and %d more features.", strings.Join(lacks[more:], ", "), more)
+			end = " lack " + what
+			singular[end] = " lacks " + what
 		}
 		if facts.Adapted {
 			end = " ran only through sessions, so this run shows nothing about further features."
@@ -36,11 +39,11 @@ func MissingFeatures(r *result.Run, variants []string, brief bool) string {
 		}
 	}
 	for i, end := range ends {
-		if rest, ok := strings.CutPrefix(end, " lack "); ok && len(who[end]) == 1 {
-			ends[i] = format.Line(who[end][0]) + " lacks " + rest
-			continue
+		variants := who[end]
+		if len(variants) == 1 {
+			end = cmp.Or(singular[end], end)
 		}
-		ends[i] = format.Line(format.List(who[end], "and")) + end
+		ends[i] = format.Line(format.List(variants, "and")) + end
 	}
 	return strings.Join(ends, " ")
 }

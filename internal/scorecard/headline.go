@@ -16,6 +16,9 @@ import (
 // headline returns the first sentence of the verdict.
 func (c *Card) headline() string {
 	ch, opening := c.choice, "Choose "+c.choice.alternatives()+c.condition
+	if ch.outcome != incomplete && ch.outcome != noneLeft && len(c.run.Measured())+len(c.run.Store) == 0 {
+		return "No recommendation: nothing was measured."
+	}
 	switch ch.outcome {
 	case incomplete:
 		return "No recommendation: the run is incomplete; continue it with xbench run -resume."

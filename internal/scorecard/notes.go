@@ -101,7 +101,7 @@ func (c *Card) Warnings() (warnings []string) {
 		}
 		add(len(list) > 0, fmt.Sprintf(sentence, format.List(list, "and")))
 	}
-	settings, stored := c.deciding(), c.run.Designs.Notes(names(c.Lines))
+	settings, designs := c.deciding(), c.run.Designs.Notes(names(c.Lines))
 	add(c.facts.Baseline != "" && c.facts.Baseline != c.Baseline && c.Baseline != "",
 		c.facts.Baseline+" has no figures, so the baseline is "+c.Baseline+".")
 	add(len(c.choice.basis) > 0 && !slices.Equal(settings, c.choice.basis),
@@ -135,7 +135,7 @@ func (c *Card) Warnings() (warnings []string) {
 		return !b.Row.About().Kind.OnStore() && !c.onStoreStage() && rank.Oversubscribed(c.run, b.Row.Threads)
 	}), "The threads shared CPUs, so the figures include scheduling delays.")
 	add(slices.ContainsFunc(c.Standings(), func(s Standing) bool { return s.Speedup.Unreliable }), unreliableMark)
-	return slices.Concat(warnings, format.Unsaid(stored, c.run.Designs.ModelNote(names(c.Lines))),
+	return slices.Concat(warnings, format.Unsaid(designs, c.run.Designs.ModelNote(names(c.Lines))),
 		rank.Conflicts(c.run), rank.Conflicts(c.run.StoreRun()), c.run.Caveats)
 }
 

@@ -53,7 +53,9 @@ func heapGrowth(b *rank.Case, l *Line) string {
 	return metric(b, l, HeapGrowth, func(mib float64) string { return format.Digits(mib) + " MiB" })
 }
 
-func oldVersions(b *rank.Case, l *Line) string { return metric(b, l, oltp.RetainedVersions, count) }
+func oldVersions(b *rank.Case, l *Line) string {
+	return metric(b, l, oltp.RetainedVersions, func(n float64) string { return format.Compact(int(n)) })
+}
 
 // perVariant joins what figure says about the variant of the headline and the baseline. It is "" if both lack one.
 func (c *Card) perVariant(figure func(*Line) string) string {

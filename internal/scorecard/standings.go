@@ -131,7 +131,7 @@ func (c *Card) Table() (heads []string, rows [][]string) {
 			row = append(row, heapGrowth(held, s.Line), oldVersions(held, s.Line))
 		}
 		if s.Speedup.N > 0 {
-			rate = count(c.rate(s.Line))
+			rate = format.Scaled(c.rate(s.Line))
 		}
 		rows = append(rows, append(row, c.cell(s.Line, s.Speedup), rate, s.status()))
 	}
@@ -152,15 +152,6 @@ func (c *Card) cell(l *Line, s Speedup) string {
 		text += format.PlusMinus(s.Spread())
 	}
 	return text
-}
-
-// count writes three digits, as in "594k".
-func count(x float64) string {
-	units := []string{"", "k", "M", "G"}
-	for ; x >= 999.5 && len(units) > 1; x /= 1000 {
-		units = units[1:]
-	}
-	return format.Significant(x, 3) + units[0]
 }
 
 // status is the worst result of the check and the endurance run.

@@ -63,11 +63,11 @@ func TestShortTable(t *testing.T) {
 	r.Checks = []result.Check{{Variant: "epoch", Operations: 9}, {Variant: "sharded", Operations: 9, Vacuous: true},
 		{Variant: "readview", Operations: 9}}
 	r.Endurance = []result.Endurance{{Variant: "readview", Grows: true}}
-	says(t, flatText(r), "variant speed-up over rwmutex commits/s check epoch 2.00±0% 4M pass "+
-		"readview 1.50±0% 3M grows rwmutex 1.00 2M - sharded 0.50±0% 1M vacuous In-memory mix; 2 CPUs.|"+
+	says(t, flatText(r), "variant speed-up over rwmutex commits/s check epoch 2.00±0% 4.00M pass "+
+		"readview 1.50±0% 3.00M grows rwmutex 1.00 2.00M - sharded 0.50±0% 1.00M vacuous In-memory mix; 2 CPUs.|"+
 		"when a transaction takes 500 ns.|The check of sharded was vacuous")
 	r.Final = storeRows("mix 2 rwmutex=2 epoch=6 sharded=1; mix 8 rwmutex=2 epoch=6 sharded=1")
-	says(t, flatText(r), "epoch 3.00±0% 12M pass|rwmutex 1.00 4M")
+	says(t, flatText(r), "epoch 3.00±0% 12.0M pass|rwmutex 1.00 4.00M")
 }
 
 func TestTransactionTimeNeedsBusyCPUs(t *testing.T) {
@@ -136,9 +136,9 @@ func TestLongReaderLeadsWithMemory(t *testing.T) {
 	const opening = "Choose epoch: a reader that stays open for 2s grows the heap by 70.0 MiB with epoch and 98.0 MiB with rwmutex."
 	r := held("ycsb-a/hold=2s 2 rwmutex=1 epoch=3", "")
 	says(t, flatText(r), opening+" Beside it, epoch has 3.00×|variant heap growth old versions speed-up|"+
-		"epoch 70.0 MiB 70k 3.00±0%|!changes the throughput")
+		"epoch 70.0 MiB 70000 3.00±0%|!changes the throughput")
 	r.Rows[0].Slices[0].Capped = true
-	says(t, flatText(r), "and ≥98.0 MiB with rwmutex|rwmutex ≥98.0 MiB ≥98k")
+	says(t, flatText(r), "and ≥98.0 MiB with rwmutex|rwmutex ≥98.0 MiB ≥98000")
 	says(t, answer(r.Without([]string{"rwmutex"})), "only epoch was measured, and a reader|70.0 MiB with epoch.")
 
 	r = held("ycsb-a/hold=2s 2 rwmutex=1 epoch=3; ycsb-a/ops=9/hold=2s 2 rwmutex=1 epoch=3; tpc-b/hold=2s 2 rwmutex=1 epoch=3", "")
@@ -148,14 +148,14 @@ func TestLongReaderLeadsWithMemory(t *testing.T) {
 	r = held("ycsb-a/reads=9 2 rwmutex=9 epoch=9; ycsb-a 2 rwmutex=2 epoch=4; ycsb-a/hold=2s 2 rwmutex=1 epoch=3; "+
 		"ycsb-a/hold=500ms 2 rwmutex=9 epoch=1", "hold")
 	says(t, flatText(r), opening+" That reader changes the throughput by about -25% with epoch and -50% with rwmutex.|"+
-		"epoch 70.0 MiB 70k 3.00±0%")
+		"epoch 70.0 MiB 70000 3.00±0%")
 	for _, row := range r.Rows {
 		for i := range row.Slices {
 			row.Slices[i].Contamination.CoRun = 0.7
 		}
 	}
 	r.Busy = true
-	says(t, flatText(r), "70k ?3.00±0%|machine was busy")
+	says(t, flatText(r), "70000 ?3.00±0%|machine was busy")
 }
 
 func TestHeadlineClaimsNoMoreThanItsInterval(t *testing.T) {
@@ -195,4 +195,37 @@ func TestInterruptedRunShowsWhatTwoVariantsHave(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1")
 	r.Rows, r.Partial, r.Concluded = rows("a 2 rwmutex=1 epoch=5"), true, false
 	says(t, flatText(r), "ops/s check epoch 5.00±0%")
+}
+
+func TestNoVerdictWithoutSamples(t *testing.T) {
+	r := namedRun("a 2 epoch=1")
+	r.Rows, r.Skipped = nil, []result.Skip{{Variant: "basic", Workload: "a", Lacks: "core.Retainer"}}
+	says(t, answer(r), "No recommendation: nothing was measured.")
+	r.Checks = []result.Check{{Variant: "epoch", Violation: "wrong"}}
+	says(t, answer(r), "No recommendation: nothing was measured.|epoch violates")
+}
+
+// The run has the twelve built-in variants, an imprecise tie, no clear lead with work, and one warning.
+func TestDefaultOutputIsShort(t *testing.T) {
+	const finalists = " 2 rwmutex=1 epoch=2.05 osic=1.6,2.1,2.1 hekaton=2.1 pipeline=1.9,2.1"
+	const others = " sharded=1 epoch-tsc=2 epoch-recycle=2 epoch-ordered=2 procarray=1 readview=1 commitcache=1"
+	store := func(speeds string) string { return "ycsb-a" + speeds + "; ycsb-b" + speeds + "; tpc-b" + speeds }
+	r := defaultRun(store(finalists + others))
+	r.Rows, r.Final = rows("log 2 rwmutex=1 epoch=1 hekaton=2"), storeRows(store(finalists))
+	r.Work = storeRows("ycsb-a/work=0" + finalists + "; ycsb-a/work=20us 2 rwmutex=1 epoch=1,1.2")
+	r.Caveats = []string{"Pinning slows rwmutex (1.6× on read-mostly); compare with -pinned=false -gc=ballast."}
+	r.Designs = append(result.Designs{{Variant: "osic", SessionsOnly: true, Models: "OSIC"}}, r.Designs...)
+	r.Designs[slices.IndexFunc(r.Designs, func(d result.Design) bool { return d.Variant == "pipeline" })].Facts.Lacks =
+		r.AboutVariant("osic").Lacks
+	r.Designs = append(r.Designs, result.Design{Variant: "procarray", Models: "PostgreSQL"})
+	for _, v := range r.StoreRun().Variants() {
+		r.Checks, r.Endurance = append(r.Checks, result.Check{Variant: v, Operations: 1}),
+			append(r.Endurance, result.Endurance{Variant: v})
+	}
+	const paths = 6 // words in the last three lines of xbench run
+	text := Ranking(r, nil).Text(false)
+	says(t, strings.Join(strings.Fields(text), " "), "no clear lead|too imprecise|without them|on the trace")
+	if n := len(strings.Fields(text)) + paths; n > 160 {
+		t.Errorf("%d words:\n%s", n, text)
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -133,4 +134,7 @@ func TestResumeInTheFinal(t *testing.T) {
 		}
 	}
 	contains(t, strings.Join(strings.Fields(out), " "), "THE FINAL", "speed-up over rwmutex", "64 clients, 2000 commits/s")
+	if !regexp.MustCompile(`\nepoch +\??[\d.]+±\d+% `).MatchString(out) || strings.Contains(out, "A ranking needs") {
+		t.Errorf("the verdict has no interval:\n%s", out)
+	}
 }

@@ -25,6 +25,9 @@ func TestRunBeginsWithAnAnswer(t *testing.T) {
 		strings.Contains(out, workloads.BuiltinTrace) || !strings.HasPrefix(log, "Expected duration: ") {
 		t.Errorf("want the verdict first, and no details:\n%s%s", log, out)
 	}
+	if n := strings.Count(log+out, "\n"); n > 57 {
+		t.Errorf("%d lines:\n%s%s", n, log, out)
+	}
 
 	first := resultFile(t, dir)
 	damaged := filepath.Join(filepath.Dir(first), "20260101T000000Z-check.json")

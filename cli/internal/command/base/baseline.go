@@ -9,6 +9,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/scorecard"
+	"xidlab/variants"
 )
 
 // DefineBaseline adds the flag -baseline. otherwise describes its default.
@@ -17,8 +18,28 @@ func DefineBaseline(fs *flag.FlagSet, name *string, otherwise string) {
 		"that you have today (default: "+otherwise+")")
 }
 
+// ListWith adds the baseline to a -variant flag, unless that is empty and so stands for all variants.
+func ListWith(list, baseline string) string {
+	if list == "" || baseline == "" {
+		return list
+	}
+	return list + "," + baseline
+}
+
+// WithBaseline is like [ListWith], but also adds a baseline with parameters to all variants.
+func (inv *Invocation) WithBaseline(list, baseline string) string {
+	if list == "" && Tuned(baseline) {
+		list = strings.Join(namesOf(inv.Variants), ",")
+	}
+	return ListWith(list, baseline)
+}
+
 // BaselineAmong returns the variant that a -baseline flag names, or "" if the flag is empty.
-func BaselineAmong(name string, variants []string) (string, error) {
+func BaselineAmong(name string, chosen []variants.Variant) (string, error) {
+	return findBaseline(name, namesOf(chosen))
+}
+
+func findBaseline(name string, variants []string) (string, error) {
 	if name == "" {
 		return "", nil
 	}
@@ -37,7 +58,7 @@ func SetBaseline(name string, runs ...*result.Run) (err error) {
 		variants = slices.Concat(variants, r.Variants(), r.StoreRun().Variants())
 	}
 	slices.Sort(variants)
-	if name, err = BaselineAmong(name, slices.Compact(variants)); name == "" {
+	if name, err = findBaseline(name, slices.Compact(variants)); name == "" {
 		return err
 	}
 	for _, r := range runs {

@@ -96,20 +96,7 @@ func (f finding) remedy() string {
 	case len(f.command) < 2:
 		return fmt.Sprintf("To decide more, repeat both runs%s with -slices %d.", where, samples)
 	}
-	command := slices.Concat(without(f.command, "variant", "slices", "baseline"),
+	command := slices.Concat(format.WithoutFlags(f.command, "variant", "slices", "baseline"),
 		[]string{"-variant", f.A.Variant + "," + f.B.Variant, "-slices", fmt.Sprint(samples)})
 	return "This command decides more" + where + ": " + format.Command(command)
-}
-
-// without returns a command line less some flags that take a value.
-func without(args []string, flags ...string) (rest []string) {
-	for i := 0; i < len(args); i++ {
-		name, _, joined := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
-		if !strings.HasPrefix(args[i], "-") || !slices.Contains(flags, name) {
-			rest = append(rest, args[i])
-		} else if !joined {
-			i++
-		}
-	}
-	return rest
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"xidlab/cli/internal/command/base"
@@ -66,15 +65,12 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if cfg.Rates != nil && cfg.Paced {
 		return nil, exit.UsageError(errors.New("-rate and -pace both set the request rate: leave one of them out"))
 	}
-	variant := f.variants()
+	variant := inv.WithBaseline(f.variant, f.baseline)
 	if f.costs {
 		if err := costsAlone(f); err != nil {
 			return nil, exit.UsageError(err)
 		}
 		variant = costVariants(inv, f)
-	}
-	if variant == "" && base.Tuned(f.baseline) { // all variants, and one more
-		variant = strings.Join(append(variantNames(inv.Variants), f.baseline), ",")
 	}
 	chosen, err := inv.ChosenVariants(variant)
 	if err != nil {
@@ -82,7 +78,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	}
 	chosen = inv.Resolved(chosen)
 	cfg.Variants = base.Measured(chosen)
-	baseline, err := base.BaselineAmong(f.baseline, variantNames(chosen))
+	baseline, err := base.BaselineAmong(f.baseline, chosen)
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
@@ -177,13 +173,6 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		plan.output.costs, plan.output.models = judgedVariants(inv, f, cfg), variant
 	}
 	return plan, nil
-}
-
-func variantNames(list []variants.Variant) (names []string) {
-	for _, v := range list {
-		names = append(names, v.Name)
-	}
-	return names
 }
 
 // chosenModes returns each mode once. By default the first has the Go GC off, because

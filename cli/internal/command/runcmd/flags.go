@@ -66,14 +66,6 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	return f, fs
 }
 
-// variants returns the list of -variant. It includes the baseline, unless it is empty and so stands for all variants.
-func (f *runFlags) variants() string {
-	if f.variant == "" || f.baseline == "" {
-		return f.variant
-	}
-	return f.variant + "," + f.baseline
-}
-
 // stageFlags are the flags of xbench run for the check, the endurance run and the store.
 type stageFlags struct {
 	check, store                bool

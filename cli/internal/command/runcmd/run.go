@@ -79,7 +79,7 @@ EXIT CODES
 				}
 				begun = rec.Run()
 			}
-			if n := (base.Needs{With: f.with, Variant: f.variants(), Save: f.out}); inv.Lacks(n) {
+			if n := (base.Needs{With: f.with, Variant: base.ListWith(f.variant, f.baseline), Save: f.out}); inv.Lacks(n) {
 				return inv.Rebuild(ctx, n)
 			}
 			if rec != nil { // a run of an older release does not gain the variants with only sessions
