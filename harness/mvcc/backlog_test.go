@@ -15,14 +15,20 @@ import (
 
 // A backlogSize counts the backlog of the rows. due is the number of versions that the next vacuum
 // reads if nothing happens until then.
-type backlogSize struct{ due, parked, writers int }
+type backlogSize struct{ due, parked, writers, byCSN int }
 
 func backlogOf(s *Store[int]) backlogSize { return backlogIn(s.scope(new(rowKey(0))).rows.stripes) }
 
 func backlogIn[V int | struct{}](stripes []stripe[V]) (n backlogSize) {
 	for i := range stripes {
 		d := stripes[i].data.Read()
-		n.parked, n.writers = n.parked+len(d.parked), n.writers+len(d.writers)
+		n.parked, n.writers = n.parked+len(d.horizon.waiters), n.writers+len(d.writers)
+		if d.byCSN != nil {
+			n.byCSN += len(d.byCSN.ahead.waiters)
+			for _, r := range d.byCSN.readers {
+				n.byCSN += len(r.waiting.waiters)
+			}
+		}
 		for _, e := range d.dirty {
 			n.due += len(e.versions) - int(e.settled)
 		}
@@ -87,6 +93,7 @@ func TestVacuumFollowsChanges(t *testing.T) {
 		for i, m := range []core.Manager{epoch.New(), struct{ core.Manager }{rwmutex.New()},
 			core.SessionsOnly{Design: hekaton.New()}, core.SessionsOnly{Design: osic.New()}} {
 			s := Open[int](m, Options{Stripes: 2})
+			s.limits.reread = visitsPerWrite
 			long, err := s.Begin(Snapshot)
 			for n := 0; n < 100 && err == nil; n++ {
 				err = work(s, long, n)

@@ -166,7 +166,7 @@ func (s sequencingSpy) GuardCSNs() ([]uint64, uint64)           { s.note("GuardC
 func (s sequencingSpy) OldestPinned() (core.Xid, bool)          { return s.note("OldestPinned").OldestPinned() }
 
 func TestCallsWithHints(t *testing.T) {
-	for intervals, listing := range map[bool]string{false: "", true: "GuardCSNs OldestPinned "} {
+	for intervals, guards := range map[bool]string{false: "OldestCSN", true: "GuardCSNs"} {
 		s := newSpied(t)
 		s.store = Open[int](sequencingSpy{s.spy, s.m}, Options{Stripes: 2, Hints: true, Intervals: intervals})
 		s.expect("a reader", "Retain Release", func() { s.must(s.writing(Snapshot, 0).Commit()) })
@@ -174,7 +174,7 @@ func TestCallsWithHints(t *testing.T) {
 		for pass := range 9 {
 			s.expect("a writer", "Retain Begin Commit CommitCSN Release",
 				func() { s.must(s.writing(Snapshot, 50).Commit()) })
-			want := "OldestRequired Retain OldestCSN OldestPinned " + listing + "Release"
+			want := "OldestRequired Retain " + guards + " OldestPinned Release"
 			if pass%8 == 0 {
 				want += " PruneAborted"
 			}

@@ -4,6 +4,17 @@
 // with savepoints, unique keys and vacuum. It has no log, and its only index is
 // that of the unique keys.
 //
+// For example, a row has the version A. A reader takes a guard at CSN 10, and three commits replace the row:
+//
+//	version  A  B   C   D
+//	CSN      5  12  15  18
+//
+// Each write makes the row dirty, so the next vacuum visits it. At CSN 20, the manager reports the read points: 10, and
+// all from 20 on. Point 10 sees A, and the others see D, so the vacuum removes B and C. After three visits it parks
+// the row, and no vacuum reads it while it waits. When the reader ends, the horizon passes the xid that replaced A.
+// That makes the row dirty again, and the next visit removes A. To change this, read backlog.go for which rows are
+// visited, and visit.go for what a visit removes. Every edit of a row goes through change.go.
+//
 // A [Conn] runs one transaction after another through a [core.Session]. [Store.Begin]
 // starts a transaction without a connection. A Conn reuses its Txn and the memory of its snapshot. So do not
 // keep a Txn after its end, and give [Store.BeginAt] only the snapshot of a transaction from Store.Begin.
@@ -102,22 +113,17 @@
 // A transaction belongs to one store. To read two stores at one instant, give its snapshot to the other's BeginAt.
 // After a prune, that can fail with core.ErrTooOld even though the first transaction is open. Begin both anew then.
 //
-// # Vacuum
+// # Costs of the vacuum
 //
-// [Store.Vacuum] has the steps. A vacuum visits the rows that were written recently. If a row must wait for a long
-// reader or writer, the vacuum sets it aside until the horizon has moved far enough or the writer has finished. So a
-// long transaction costs memory, but does not make each vacuum slower, even with thousands of savepoints.
-// BenchmarkVacuumBesideLong measures that. There are two exceptions. If a transaction keeps rewriting one row, each
-// vacuum reads all its uncommitted versions of that row. If you finish a parent in the manager, each vacuum looks up
-// all its active savepoints.
-//
-// # Memory
+// [Store.Vacuum] visits the rows that were written recently, and those that the end of a reader, writer or pin has
+// released. So a long transaction costs memory, but does not make each vacuum slower, even with thousands of
+// savepoints. There are two exceptions. If a transaction keeps rewriting one row, each vacuum reads all its uncommitted
+// versions of that row. If you finish a parent in the manager, each vacuum looks up all its active savepoints.
 //
 // The vacuum that removes a burst of versions also frees the arrays that held them. So that hot rows need not allocate,
-// the store keeps up to 4 MiB of spare arrays, plus room for four times the writes between two vacuums. It takes the
-// smaller of the last two intervals for that, so a vacuum of an idle store frees the room. An array that is a quarter
-// full counts as in use. With Options.Intervals, the store keeps up to 16 MiB more beside a long reader. These parts
-// are never freed:
+// the store keeps up to 4 MiB of spare arrays, plus room for four times the writes between two vacuums. A vacuum of an
+// idle store frees that room, unless such bursts have recurred; see trim.go. An array that is a quarter full counts as
+// in use. With Options.Intervals, the store keeps up to 16 MiB more beside a long reader. These parts are never freed:
 //
 //   - Each collection or tenant that was ever read or written takes 384 bytes for each stripe, or 24 KiB by default.
 //     Every vacuum visits those stripes. Lower Options.Stripes if you have thousands of tenants.

@@ -482,10 +482,24 @@ func TestModelFaults(t *testing.T) {
 	}
 	for _, name := range []string{"", "store/thins-at-the-point", "store/thins-above-from", "store/points-return",
 		"store/lost-guard-unnoticed", "store/replaces-a-deletion", "store/thins-beside-a-pin", "store/from-falls",
-		"store/copy-misses-write", "store/rewritten-row-stays-parked", "store/wake-forgets-others",
-		"store/hint-leaves-parked"} {
+		"store/copy-misses-write", "store/rewritten-row-stays-parked", "store/next-reader-forgets",
+		"store/hint-leaves-parked", "store/pin-leaves-parked", "store/pin-skips-readers"} {
 		if out := tests.Run(t, name, "^Test(Intervals|Unlatched|ReadPoints)"); (out == "") != (name == "") {
 			t.Errorf("the fixed cases must fail exactly with a mutant; with %q they print %q", name, out)
+		}
+	}
+}
+
+// These mutants give right answers, but cost time or memory.
+func TestCostFaults(t *testing.T) {
+	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
+	for name, test := range map[string]string{
+		"store/rereads-hot-rows":       "TestVacuumCostsFollowWrites",
+		"store/wakes-all-of-a-reader":  "TestReadersWakeOnlyTheirRows",
+		"store/idle-pass-frees-arrays": "TestIdlePassesKeepHotArrays",
+	} {
+		if out := tests.Run(t, "", test); out != "" || tests.Run(t, name, test) == "" {
+			t.Errorf("%s must fail exactly with %s; without it, it prints %q", test, name, out)
 		}
 	}
 }

@@ -41,13 +41,9 @@ func (s *Store[V]) Fill(collection string, rows int, value V) error {
 			if id > 0 {
 				p := place{id: uint64(id)}
 				d := sc.rows.stripe(p).data.Write()
-				c := sc.chain(d, p)
-				if c == nil {
-					c = d.newChain(p)
-				}
+				c := d.ensure(p, sc.chain(d, p))
 				v.number = d.number()
-				c.versions = append(c.versions, v)
-				c.publish()
+				d.change(c, nil, func() effect { c.versions = append(c.versions, v); return effect{marks: true} })
 			}
 		}
 	}

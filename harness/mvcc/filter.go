@@ -18,11 +18,11 @@ type abortFilter struct {
 }
 
 // advance replaces the old snapshot once every active xid is newer than the next one.
-func (f *abortFilter) advance(h *horizon) {
+func (f *abortFilter) advance(p *pass) {
 	if f.next == nil {
-		f.next = new(h.guard.Snapshot)
+		f.next = new(p.guard.Snapshot)
 	}
-	if f.next.Bound() <= h.bound {
+	if f.next.Bound() <= p.bound {
 		f.old.Store(f.next)
 		f.next = nil
 	}

@@ -50,7 +50,7 @@ var intervalPrograms = []program{
 			},
 			func() { s.Vacuum() },
 		}
-	}, faults: []fault.Fault{"store/passed-checked-first", "store/list-read-unlocked", "store/intact-unchecked"}},
+	}, faults: []fault.Fault{"store/passed-checked-first", "store/csn-read-unlocked", "store/intact-unchecked"}},
 
 	{name: "a pin replaces a guard between two others", tuned: true, threads: func(s *store, f *failure) []func() {
 		f.begin(s, mvcc.Snapshot)
@@ -66,5 +66,5 @@ var intervalPrograms = []program{
 			},
 			func() { s.Vacuum() },
 		}
-	}, faults: []fault.Fault{"store/pins-before-list"}},
+	}, faults: []fault.Fault{"store/pins-read-first"}},
 }

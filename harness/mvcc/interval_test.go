@@ -164,6 +164,39 @@ func TestIntervalsWakeRowsInTurn(t *testing.T) {
 	}
 }
 
+// A row is parked beside a pin, and keeps the versions of two readers. An older reader holds the horizon throughout.
+func TestIntervalsAfterAPin(t *testing.T) {
+	for name, open := range listers(t) {
+		m := open()
+		pinner, ok := m.(core.Pinner)
+		if !ok {
+			continue // a design with only sessions
+		}
+		t.Run(name, func(t *testing.T) {
+			l := newTimeline(t, m, tuned)
+			l.set(1, 1)
+			oldest := l.reader()
+			l.keeps(1, 1)
+			refused(t, pinner.Pin(1), nil)
+			var readers []*txn
+			for value := 2; value <= 3; value++ {
+				l.set(1, 100, value)
+				readers = append(readers, l.reader())
+			}
+			l.set(1, 100, 4)
+			l.keeps(5, 7)
+			pinner.Unpin(1)
+			l.keeps(1, 4)
+			for i, x := range readers {
+				l.sees(x, 1, 2+i)
+				commit(t, x)
+				l.keeps(1, 3-i)
+			}
+			l.sees(oldest, 1, 1)
+		})
+	}
+}
+
 func TestIntervalsAmongManyReaders(t *testing.T) {
 	const readers = 40
 	for name, open := range listers(t) {

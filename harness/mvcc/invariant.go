@@ -37,20 +37,24 @@ func (l *liveSnapshots) remove(i int) {
 	delete(l.all, i)
 }
 
-// mustNotSee panics if a snapshot sees the version. (A transaction that deleted it
+// mustNotSee panics if a snapshot sees one of the versions that p removes. (A transaction that deleted it
 // itself has not committed.)
-func (l *liveSnapshots) mustNotSee(m core.Manager, xmin, xmax core.Xid) {
+func mustNotSee[V any](p *pass, removed []version[V]) {
 	if !invariants.Enabled {
 		return
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	for _, i := range slices.Sorted(maps.Keys(l.all)) { // in an order that repeats
-		s, visible := l.all[i], []bool{false}
-		err := core.VisibleBatch(s, []core.Version{{Xmin: xmin, Xmax: xmax}}, visible)
-		// Only a serializable transaction is an owner here. Its protection ends when anyone finishes its xid.
-		if _, owner, _, _, _ := s.Parts(); (err != nil || visible[0]) && (owner == core.None || core.IsActive(m, owner)) {
-			panic(fmt.Sprintf("mvcc: vacuum removes a version created by xid %d and deleted by %d, although a snapshot with bound %d still sees that version", xmin, xmax, s.Bound()))
+	p.live.mu.Lock()
+	defer p.live.mu.Unlock()
+	for _, i := range slices.Sorted(maps.Keys(p.live.all)) { // in an order that repeats
+		for _, v := range removed {
+			s, visible := p.live.all[i], []bool{false}
+			err := core.VisibleBatch(s, []core.Version{{Xmin: v.xmin, Xmax: v.xmax}}, visible)
+			// Only a serializable transaction is an owner here. Its protection ends when anyone finishes its xid.
+			_, owner, _, _, _ := s.Parts()
+			if (err != nil || visible[0]) && (owner == core.None || core.IsActive(p.m, owner)) {
+				panic(fmt.Sprintf("mvcc: vacuum removes a version created by xid %d and deleted by %d, "+
+					"although a snapshot with bound %d still sees that version", v.xmin, v.xmax, s.Bound()))
+			}
 		}
 	}
 }

@@ -34,7 +34,7 @@ func (t *Txn[V]) open() (_ core.Session, err error) {
 // writeBack replaces the xid by its stamp in all versions that t has written.
 func (t *Txn[V]) writeBack(_, stamp core.Xid) {
 	known := unknown
-	if l := t.s.listing; l != nil && l.stamps {
+	if t.s.order.stamps() {
 		known = committed // says that the mark is a CSN
 	}
 	for set := &t.written; set != nil; set = set.older {

@@ -85,6 +85,9 @@ func modelSetup(seed uint64) setup {
 	for i := range s.stores {
 		s.stores[i].Intervals, s.stores[i].Unlatched = oneOf(rng, false, true, true), oneOf(rng, false, true, true)
 	}
+	for i := range s.stores {
+		s.stores[i].reread = oneOf(rng, 0, 2, 32)
+	}
 	return s
 }
 

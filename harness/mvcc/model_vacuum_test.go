@@ -2,7 +2,6 @@ package mvcc
 
 import (
 	"fmt"
-	"slices"
 
 	"xidlab/core"
 	"xidlab/internal/test/idletest"
@@ -12,15 +11,13 @@ import (
 func (m *model) vacuum(_ *client, arg int) {
 	for range 1 + arg%visitsPerWrite {
 		m.log = append(m.log, "vacuum "+m.name)
-		var p pass
+		var bound core.Xid
 		if m.store.sessions != nil {
-			p.bound = m.store.sessions.Horizon()
+			bound = m.store.sessions.Horizon()
 		} else {
-			p.bound, _ = m.store.retainer.OldestRequired()
+			bound, _ = m.store.retainer.OldestRequired()
 		}
-		if m.store.order != nil && !m.pinned() {
-			p.csn = m.store.order.OldestCSN()
-		}
+		points := m.readPoints()
 		total := m.store.Versions() + m.removed
 		removed := m.store.Vacuum()
 		if m.removed += removed; m.store.Versions()+m.removed != total {
@@ -28,48 +25,88 @@ func (m *model) vacuum(_ *client, arg int) {
 				m.removed, m.store.Versions(), total))
 		}
 		m.noMark("is left after the vacuum", func(x core.Xid, _ hint, deleter bool) bool {
-			return m.aborted[x] || x == undone || deleter && x < p.bound
+			return m.aborted[x] || x == undone || deleter && x < bound
 		})
 		sc := m.store.scope(new(m.key(0)))
-		checkChains(&sc.rows, &p)
-		checkChains(&sc.claims, &p)
-		m.checkIntervals(&sc.rows)
+		checkChains(&sc.rows)
+		checkChains(&sc.claims)
+		m.checkGroups(&sc.rows, points)
 		if spare := spareIn(&sc.rows) + spareIn(&sc.claims); m.store.limits.surplus < 0 && spare > 0 {
 			panic(fmt.Sprintf("a trim leaves %d spare bytes", spare))
 		}
 	}
 }
 
-// checkIntervals checks that no parked chain keeps a version between two read points above the oldest guard.
-func (m *model) checkIntervals(t *table[int]) {
-	l := m.store.listing
-	if l == nil {
-		return
+// readPoints asks the manager which CSNs a vacuum must respect. Beside a pin, the store keeps its earlier answer.
+func (m *model) readPoints() (points []readPoints) {
+	o := m.store.order
+	if o == nil {
+		return nil
 	}
-	points := l.state.Read().intact
-	unhinted := func(v version[int]) bool { return v.committedAt(l) == 0 }
+	if points = append(points, *o.points.Load()); m.pinned() {
+		return points
+	}
+	if o.sequencer != nil {
+		points = append(points, readPoints{from: o.sequencer.OldestCSN()})
+	}
+	if o.lister != nil {
+		points = append(points, new(readPoints).intersect(o.lister.GuardCSNs()))
+	}
+	return points
+}
+
+// checkGroups checks that no chain keeps versions between two known CSNs which one of the sets of points does not see.
+// That bounds the versions by the guards, also at the first vacuum after a pin or a reader has ended. Only the first
+// version of a parked chain may wait for the horizon, if it is older than all points.
+func (m *model) checkGroups(t *table[int], sets []readPoints) {
+	p := &pass{stamps: m.store.order.stamps()}
 	for i := range t.stripes {
+		checkQueues(t.stripes[i].data.Read())
 		for at, c := range t.stripes[i].data.Read().chains.all() {
-			if c.visits > 0 || len(points.listed) == 0 || slices.ContainsFunc(c.versions, unhinted) {
-				continue
-			}
-			for k := 1; k < len(c.versions); k++ {
-				from, to := c.versions[k-1].committedAt(l), c.versions[k].committedAt(l)
-				if from > points.listed[0] && points.next(from) >= to {
-					panic(fmt.Sprintf("%v keeps the version from CSN %d to %d beside %+v", at, from, to, points))
+			since := uint64(0)
+			for k, v := range c.versions {
+				until := v.committedAt(p)
+				for _, points := range sets {
+					waits := k == 1 && c.inHorizon != 0 && c.visits == 0 && since <= points.next(0)
+					if k > 0 && !waits && until != 0 && points.next(since) >= until {
+						panic(fmt.Sprintf("%v keeps versions from CSN %d to %d beside %+v", at, since, until, points))
+					}
 				}
+				since = max(since, until)
 			}
 		}
 	}
 }
 
-func spareIn[V int | struct{}](t *table[V]) (spare int64) {
-	for i := range t.stripes {
-		u := usage{measured: true}
-		t.stripes[i].data.Read().measure(&u)
-		spare += u.spare
+// checkQueues checks the order of each queue, and that no chain is in one of them twice.
+func checkQueues(d *striped[int]) {
+	checkQueue(&d.horizon)
+	if d.byCSN != nil {
+		checkQueue(&d.byCSN.ahead)
+		for _, r := range d.byCSN.readers {
+			checkQueue(&r.waiting)
+		}
 	}
-	return spare
+}
+
+func checkQueue[T entry[int] | *chain[int]](q *queue[T]) {
+	seen := map[T]bool{}
+	for i, w := range q.waiters {
+		lost := q.position != nil && int(*q.position(w.item)) != i+1
+		if seen[w.item] || lost || w.until < q.waiters[max(i-1, 0)/2].until {
+			panic(fmt.Sprintf("waiter %d of %v is there twice, or at the wrong position", i, q.waiters))
+		}
+		seen[w.item] = true
+	}
+}
+
+func spareIn[V int | struct{}](t *table[V]) int64 {
+	var u usage
+	for i := range t.stripes {
+		d := *t.stripes[i].data.Read()
+		d.measure(&u)
+	}
+	return u.spare
 }
 
 func (r *modelRun) pinned() (pinned bool) {
@@ -79,22 +116,17 @@ func (r *modelRun) pinned() (pinned bool) {
 	return pinned
 }
 
-// checkChains checks the vacuum by CSN and the accounts of the arrays. It returns the number of versions.
-func checkChains[V int | struct{}](t *table[V], p *pass) (versions int) {
+// checkChains checks the accounts of the arrays. It returns the number of versions.
+func checkChains[V int | struct{}](t *table[V]) (versions int) {
 	for i := range t.stripes {
 		d := t.stripes[i].data.Read()
 		capacity, used := 0, 0
 		for _, c := range d.arrays.chains {
 			capacity += cap(c.versions)
 		}
-		for at, c := range d.chains.all() {
+		for _, c := range d.chains.all() {
 			if versions += len(c.versions); len(c.versions) > inlineVersions {
 				used += len(c.versions)
-			}
-			for k, v := range c.versions {
-				if k > 0 && c.position == 0 && p.reached(v.csn.get()) {
-					panic(fmt.Sprintf("%v keeps %d versions before one that every guard sees", at, k))
-				}
 			}
 		}
 		if capacity != d.arrays.capacity || used != d.arrays.used {
@@ -169,8 +201,15 @@ func (m *model) checkRows() {
 	}
 	m.commit(c, 0)
 	sc := m.store.scope(new(m.key(0)))
-	if versions, claims := m.store.Versions(), checkChains(&sc.claims, &pass{}); versions != rows || claims != names {
+	if versions, claims := m.store.Versions(), checkChains(&sc.claims); versions != rows || claims != names {
 		panic(fmt.Sprintf("%d versions of %d rows and %d claims of %d keys are left", versions, rows, claims, names))
+	}
+	for i := range sc.claims.stripes {
+		for at, c := range sc.claims.stripes[i].data.Read().chains.all() {
+			if len(c.versions) == 0 {
+				panic(fmt.Sprintf("the free key %q keeps its chain", at.name))
+			}
+		}
 	}
 	if left := [...]backlogSize{backlogIn(sc.rows.stripes), backlogIn(sc.claims.stripes)}; left != [2]backlogSize{} {
 		panic(fmt.Sprintf("the backlogs %+v are left", left))

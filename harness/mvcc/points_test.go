@@ -19,13 +19,10 @@ func TestReadPointsMatchASet(t *testing.T) {
 			}
 			given := slices.Clone(list)
 			next := points.intersect(list, from)
-			lost := points.lostIn(&next)
 			for csn := range uint64(csns) {
 				want := points.has(csn) && (csn >= from || slices.Contains(list, csn))
-				unnoticed := points.has(csn) && !want && len(next.listed) > 0 && csn > next.listed[0] && csn < lost
-				if next.has(csn) != want || unnoticed || !slices.Equal(list, given) {
-					t.Fatalf("%+v and %v from %d give %+v, with a loss at %d; CSN %d is wrong",
-						points, given, from, next, lost, csn)
+				if next.has(csn) != want || !slices.Equal(list, given) {
+					t.Fatalf("%+v and %v from %d give %+v; CSN %d is wrong", points, given, from, next, csn)
 				}
 			}
 			points = next

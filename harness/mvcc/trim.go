@@ -5,17 +5,16 @@ import (
 	"unsafe"
 )
 
-// A usage tells the vacuum whether a stripe holds too much memory.
+// A usage tells the vacuum whether the store holds too much memory.
 //
 // A hot row gains hundreds of versions between two vacuums, and should keep its array. A row that gained as many
 // beside a long reader should not. The two chains look alike, so the vacuum compares totals: it trims all stripes
 // if their spare memory exceeds their demand by limits.surplus. A trim leaves no spare memory. So the writes that
 // made the arrays grow pay for it.
 type usage struct {
-	spare    int64 // bytes of capacity beyond slack times the length
-	demand   int64 // bytes that the writes until the next vacuum are likely to need
-	parked   int64 // bytes that the parked chains need at their next write
-	measured bool
+	spare   int64 // bytes of capacity beyond slack times the length
+	parked  int64 // bytes that the parked chains need at their next write
+	written int64 // bytes of the versions since the last vacuum
 }
 
 // A container may have slack times as much capacity as it uses.
@@ -23,26 +22,34 @@ const slack = 4
 
 func beyondSlack(capacity, length int) int64 { return max(0, int64(capacity)-slack*int64(length)) }
 
-// A pace counts the writes of a stripe between vacuums.
-type pace struct{ written, interval Version }
-
-// next returns the writes of the smaller of the last two intervals, so that a single burst does not count.
-func (p *pace) next(written Version) int64 {
-	previous := p.interval
-	p.written, p.interval = written, written-p.written
-	return int64(min(previous, p.interval))
+// A pace predicts the writes between two vacuums. It takes the second largest figure of the recent passes, so that a
+// single burst does not count.
+//
+// At first only the last two passes are recent, so an idle vacuum frees the arrays. But a program may call Vacuum
+// several times after each batch. It then causes one trim after another, and the window grows to span its batches.
+type pace struct {
+	passes, trimmed int      // how many there were so far, and at the last trim
+	window          int      // recent begins anew after so many passes, and becomes earlier
+	earlier, recent [2]int64 // the two largest figures
 }
 
-// measure follows each sweep of the stripe. A vacuum may sweep it several times.
-func (d *striped[V]) measure(u *usage) {
-	perVersion, perEntry := int64(unsafe.Sizeof(version[V]{})), int64(unsafe.Sizeof(entry[V]{}))
-	entries := beyondSlack(cap(d.dirty), len(d.dirty)) + beyondSlack(cap(d.parked), len(d.parked)) +
-		beyondSlack(int(d.chains.peak), len(d.chains.sparse)) // a slot of the map is about as large as an entry
-	u.spare = perVersion*beyondSlack(d.arrays.capacity, d.arrays.used) + perEntry*entries
-	u.parked = perVersion * shortChain * int64(len(d.parked))
-	if !u.measured {
-		u.demand, u.measured = slack*perVersion*d.pace.next(d.written), true
+func (p *pace) next(written int64) int64 {
+	if p.passes++; p.passes%max(p.window, 1) == 0 {
+		p.earlier, p.recent = p.recent, [2]int64{}
 	}
+	p.recent = [2]int64{max(p.recent[0], written), max(p.recent[1], min(p.recent[0], written))}
+	return max(p.recent[1], p.earlier[1], min(p.recent[0], p.earlier[0]))
+}
+
+// measure follows each sweep of the stripe.
+func (d *striped[V]) measure(u *usage) {
+	perVersion, perEntry := int64(unsafe.Sizeof(version[V]{})), int64(unsafe.Sizeof(waiter[entry[V]]{}))
+	entries := beyondSlack(cap(d.dirty), len(d.dirty)) + beyondSlack(cap(d.horizon.waiters), len(d.horizon.waiters)) +
+		beyondSlack(int(d.chains.peak), len(d.chains.sparse)) // a slot of the map is about as large as an entry
+	u.spare += perVersion*beyondSlack(d.arrays.capacity, d.arrays.used) + perEntry*entries
+	u.parked += perVersion * 2 * inlineVersions * int64(len(d.horizon.waiters))
+	u.written += perVersion * int64(d.written-d.counted)
+	d.counted = d.written
 }
 
 // arrays lists the chains of a stripe that have outgrown their inline versions. Some may have left the index.
@@ -52,28 +59,19 @@ type arrays[V any] struct {
 	chains   []*chain[V]
 }
 
-// resized must follow every change in the length of a chain, unless both lengths fit inline.
-func (a *arrays[V]) resized(from, to int) {
-	if from > inlineVersions {
-		a.used -= from
-	}
-	if to > inlineVersions {
-		a.used += to
-	}
-}
-
-// add appends a version that does not fit inline.
-func (a *arrays[V]) add(c *chain[V], v version[V]) {
-	before := cap(c.versions)
-	if before == inlineVersions && c.position != 0 { // beside a long reader, the row seldom needs a fourth version
-		c.versions = append(make([]version[V], 0, shortChain), c.versions...)
-	}
-	if c.versions = append(c.versions, v); before == inlineVersions {
-		a.chains, before = append(a.chains, c), 0
+// account follows an edit of a chain with an array. The chain had the given length and capacity before.
+func (a *arrays[V]) account(c *chain[V], length, capacity int) {
+	if capacity == inlineVersions {
+		a.chains, capacity = append(a.chains, c), 0
 		clear(c.inline[:]) // the old copies would keep their values alive
 	}
-	a.capacity += cap(c.versions) - before
-	a.resized(len(c.versions)-1, len(c.versions))
+	a.capacity += cap(c.versions) - capacity
+	if length > inlineVersions {
+		a.used -= length
+	}
+	if len(c.versions) > inlineVersions {
+		a.used += len(c.versions)
+	}
 }
 
 // trim leaves each array at least half full.
@@ -97,30 +95,32 @@ func trimmed[E any](s []E) []E {
 	return append([]E(nil), s...)
 }
 
-// allowance returns the spare bytes that the store may keep after the vacuum p. With a listing, each write beside a
-// long reader takes a row from two versions to three, and the next vacuum takes it back. Such rows keep their arrays,
-// up to a limit.
-func (s *Store[V]) allowance(p *pass) int64 {
-	if s.listing == nil {
-		return s.limits.surplus
+// trimIsDue follows each pass. With Options.Intervals, each write beside a long reader takes a row from two versions to
+// three, and the next vacuum takes it back. Such rows keep their arrays, up to a limit.
+func (s *Store[V]) trimIsDue(u *usage) bool {
+	s.growth.Lock()
+	defer s.growth.Unlock()
+	allowed := s.limits.surplus + slack*s.pace.next(u.written)
+	if s.order != nil && s.order.lister != nil {
+		allowed += min(u.parked, slack*s.limits.surplus)
 	}
-	return s.limits.surplus + min(p.parked, slack*s.limits.surplus)
+	if u.spare <= allowed {
+		return false
+	}
+	if s.pace.trimmed != 0 {
+		s.pace.window = max(s.pace.window, 2*(s.pace.passes-s.pace.trimmed))
+	}
+	s.pace.trimmed = s.pace.passes
+	return true
 }
 
 // trim frees the spare memory of every stripe.
-func (s *Store[V]) trim() {
-	for _, sc := range s.scopes.Load().all {
-		sc.rows.trim()
-		sc.claims.trim()
-	}
-}
-
 func (t *table[V]) trim() {
 	for i := range t.stripes {
 		st := &t.stripes[i]
 		st.latch.Lock()
 		d := st.data.Write()
-		d.dirty, d.parked = trimmed(d.dirty), trimmed(d.parked)
+		d.dirty, d.horizon.waiters = trimmed(d.dirty), trimmed(d.horizon.waiters)
 		if beyondSlack(d.arrays.capacity, d.arrays.used) > 0 {
 			d.arrays.trim()
 		}

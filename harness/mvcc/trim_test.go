@@ -57,19 +57,28 @@ func TestHeapReturnsAfterBurst(t *testing.T) {
 }
 
 func TestHotRowKeepsItsArray(t *testing.T) {
-	s := newSpied(t)
-	s.store.limits.surplus = 0
-	for i, c := range []struct {
+	type interval struct {
 		writes int
 		keeps  bool
-	}{{50, false}, {50, true}, {40, true}, {1000, false}, {50, true}, {0, false}} {
-		for range c.writes {
-			s.must(putAlone(s.store, 0))
-		}
-		s.store.Vacuum()
-		row := s.store.scope(new(rowKey(0))).rows.stripes[0].data.Read().chains.get(place{})
-		if (cap(row.versions) > inlineVersions) != c.keeps {
-			t.Errorf("vacuum %d, after %d writes, leaves room for %d versions", i, c.writes, cap(row.versions))
+	}
+	for name, intervals := range map[string][]interval{
+		"idle":  {{50, false}, {50, true}, {40, true}, {0, false}},
+		"burst": {{50, false}, {50, true}, {40, true}, {1000, false}, {50, true}},
+		"drain": {{50, false}, {0, false}, {50, false}, {0, false}, {50, true}, {0, true}, {50, true}, {0, true},
+			{0, true}, {0, true}, {0, true}, {0, false}},
+	} {
+		s := newSpied(t)
+		s.store.limits.surplus = 0
+		for i, c := range intervals {
+			for range c.writes {
+				s.must(putAlone(s.store, 0))
+			}
+			s.store.Vacuum()
+			row := s.store.scope(new(rowKey(0))).rows.stripes[0].data.Read().chains.get(place{})
+			if (cap(row.versions) > inlineVersions) != c.keeps {
+				t.Errorf("%s: vacuum %d, after %d writes, leaves room for %d versions",
+					name, i, c.writes, cap(row.versions))
+			}
 		}
 	}
 }

@@ -15,10 +15,10 @@ import (
 // xid 7, CSN 15 and CSN 12. A reader at 14 asks its snapshot about 7, skips 15, and returns the third value. A reader
 // at 11 finds nothing, and takes the latch.
 //
-// The copy gives the answer that [chain.find] would give. Whoever adds a version, ends one, or replaces or removes a
-// mark updates the copy before it releases the latch. So a reader that finds the same even sequence number before
-// and after its lookups could have held the latch for that time. Any other reader discards its result. The vacuum does
-// not publish when it removes a committed version, because no guard chooses that version anyway.
+// The copy gives the answer that [chain.find] would give, because [striped.change] updates it under the latch. So a
+// reader that finds the same even sequence number before and after its lookups could have held the latch for that
+// time. Any other reader discards its result. The copy may keep a committed version that the vacuum has removed,
+// because no guard chooses that version anyway.
 //
 // A reader may thus look up a mark that the row has just lost. A guard can answer for any xid, but a
 // [core.SessionManager] must declare that it tolerates such a lookup.
@@ -85,22 +85,15 @@ func (sc *scope[V]) addCopies(rows int) {
 	}
 }
 
-// publish updates the copy of c, if it has one. The caller holds the latch.
+// publish rewrites the copy of c. It leaves out aborted versions, and stops at a deleted one. Other threads see its
+// stores in program order, at the latest when the latch is released.
 func (c *chain[V]) publish() {
-	if c.copy != nil {
-		c.rewriteCopy()
-	}
-}
-
-// rewriteCopy leaves out aborted versions, and stops at a deleted one. Other threads see its stores in program
-// order, at the latest when the latch is released.
-func (c *chain[V]) rewriteCopy() {
 	r := c.copy
 	sequence := r.sequence.Load()
 	atomic.StorePlain(&r.sequence, sequence+1) // before the versions, so that a reader of any new word fails
 	n, next := 0, core.None
-	for i := len(c.versions) - 1; i >= 0 && n < copiedVersions; i-- {
-		v := &c.versions[i]
+	for vs, i := c.versions, len(c.versions)-1; i >= 0 && n < copiedVersions; i-- {
+		v := &vs[i]
 		if v.xminHint == aborted {
 			continue
 		}
@@ -125,9 +118,6 @@ func (c *chain[V]) rewriteCopy() {
 // give the same answer, so the sequence number need not be odd meanwhile. It must still change: a reader may be about
 // to look the xid up, and a SessionManager forgets it after the write-back.
 func (r *rowCopy) rename(x core.Xid, creator uint64) {
-	if r == nil {
-		return
-	}
 	for i := range r.versions {
 		if v := &r.versions[i]; v.creator.Load() == uint64(x) {
 			atomic.StorePlain(&v.creator, creator)

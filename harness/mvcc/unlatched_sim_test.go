@@ -3,6 +3,7 @@
 package mvcc_test
 
 import (
+	"slices"
 	"testing"
 
 	"xidlab/core"
@@ -70,7 +71,45 @@ var copyPrograms = []program{
 		}},
 }
 
-var unlatchedPrograms = append(copyPrograms[:len(copyPrograms):len(copyPrograms)],
+// writerPrograms let each change of a row's copy meet another one. The last thread compares the copy with the chain.
+func writerPrograms() (all []program) {
+	write := func(s *store, f *failure) { _, _ = f.begin(s, mvcc.ReadCommitted).Put(row(1), 3) } // may conflict
+	others := []struct {
+		name string
+		run  func(*store, *failure)
+	}{
+		{"a write", write},
+		{"a deletion", func(s *store, f *failure) { _, _ = f.begin(s, mvcc.ReadCommitted).Delete(row(1)) }},
+		{"a write and its rollback", func(s *store, f *failure) {
+			x := f.begin(s, mvcc.ReadCommitted)
+			_, _ = x.Put(row(1), 3)
+			f.check(x.Rollback())
+		}},
+		{"a vacuum", func(s *store, _ *failure) { s.Vacuum() }},
+	}
+	for _, first := range []struct {
+		name  string
+		end   func(*txn) error
+		value int
+	}{{"a commit", (*txn).Commit, 2}, {"a rollback", (*txn).Rollback, 1}} {
+		for _, other := range others {
+			all = append(all, program{name: "the copy after " + first.name + " beside " + other.name, tuned: true,
+				threads: func(s *store, f *failure) []func() {
+					x, running := f.update(s, 2), 2
+					compare := func() {
+						if running--; running == 0 {
+							f.value(f.begin(s, mvcc.Snapshot), first.value)
+						}
+					}
+					return []func(){func() { f.check(first.end(x)); compare() }, func() { other.run(s, f); compare() }}
+				}})
+		}
+	}
+	all[0].faults = []fault.Fault{"store/rename-after-unlock"}
+	return all
+}
+
+var unlatchedPrograms = append(slices.Concat(copyPrograms, writerPrograms()),
 	program{name: "an unlatched read, a rollback, a prune from outside", tuned: true,
 		threads: func(s *store, f *failure) []func() {
 			writer := f.update(s, 2)
@@ -143,7 +182,7 @@ var sessionDesigns = map[string]func() core.SessionManager{
 // exploreSessions returns the first finding of the programs on a design with only sessions.
 func exploreSessions(t *testing.T, design string) string {
 	open := func() core.Manager { return core.SessionsOnly{Design: sessionDesigns[design]()} }
-	for _, p := range append(intervalPrograms[:2:2], copyPrograms...) {
+	for _, p := range slices.Concat(intervalPrograms[:2], copyPrograms, writerPrograms()) {
 		found, stats := explore(p, open, sched.Config{Strategy: sched.DPOR})
 		if found != "" {
 			return p.name + ": " + found
@@ -169,7 +208,7 @@ func TestExploreSessionsOnlyFaults(t *testing.T) {
 	}
 	for name, design := range map[fault.Fault]string{
 		"store/stamp-keeps-sequence": "hekaton", "store/stamp-after-sequence": "hekaton",
-		"store/copy-keeps-rollback": "osic", "store/asks-any-session": "strict",
+		"store/stamp-after-unlock": "hekaton", "store/copy-keeps-rollback": "osic", "store/asks-any-session": "strict",
 	} {
 		off := fault.Switch(name)
 		found := exploreSessions(t, design)
