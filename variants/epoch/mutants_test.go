@@ -26,3 +26,21 @@ func TestStructureMutants(t *testing.T) {
 		}
 	}
 }
+
+// TestClockMutants checks that the model checker kills each mutant of the logical clock twice: on the clock alone, and
+// through the manager.
+func TestClockMutants(t *testing.T) {
+	testsize.Compiles(t)
+	mutated := mutationtest.Mutate(t, ".", "clock.mutants", "sim")
+	for dir, test := range map[string]string{"./internal/clock": "^TestConcurrentSteps$", ".": "^TestGuardedCommits$"} {
+		binary := mutated.Build(t, dir)
+		if out := binary.Run(t, "", test); out != "" {
+			t.Fatalf("%s fails without a mutant:\n%s", test, out)
+		}
+		for _, m := range mutated.Mutants {
+			if binary.Run(t, m.Name, test) == "" {
+				t.Errorf("%s survives %s: %s", m.Name, test, m.About)
+			}
+		}
+	}
+}
