@@ -2251,7 +2251,8 @@ func (l *Log) tooOld() error {
 }
 
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
-	if s, c := d.Recent(x); c != nil {
+	if s := d.log.Cached(x); s.Has(x) {
+		c := d.log.Cell(s, x)
 		if w := status.Word(c.Load()); fault.On == "epoch/fast-owner-trusts-reused" && (w.Open()) ||
 			fault.On != "epoch/fast-owner-trusts-reused" && (w.Open() && !s.reused.Load()) {
 			if fault.On == "epoch/fast-owner-unpushed" && (true) ||
