@@ -67,8 +67,9 @@ func (m *model) checkGroups(t *table[int], sets []readPoints) {
 			for k, v := range c.versions {
 				until := v.committedAt(p)
 				for _, points := range sets {
-					waits := k == 1 && c.inHorizon != 0 && c.visits == 0 && since <= points.next(0)
-					if k > 0 && !waits && until != 0 && points.next(since) >= until {
+					oldest := m.store.order.points.Load().next(0) // the manager also lists refused snapshots
+					waits := k == 1 && c.inHorizon != 0 && c.visits == 0 && since <= oldest
+					if k > 0 && !waits && v.committedBy(points.from, p) && points.next(since) >= until {
 						panic(fmt.Sprintf("%v keeps versions from CSN %d to %d beside %+v", at, since, until, points))
 					}
 				}
