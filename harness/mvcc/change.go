@@ -2,10 +2,10 @@ package mvcc
 
 import "xidlab/core"
 
-// An effect is what an edit has done to a chain. It is zero if it has only removed versions that no reader chooses.
+// An effect is what an edit has done to a chain. It is zero if the edit has only removed committed versions.
 type effect struct {
 	marks     bool     // it has added, replaced or removed a mark or a CSN
-	unsettled int      // so many of the newest versions now begin differently, and the vacuum must read them again
+	unsettled int      // so many of the newest versions may have a new creator or CSN, and need new backlog entries
 	committed core.Xid // if the edit has only recorded the commit of this xid, the copy gets creator in its place
 	creator   uint64
 }

@@ -3,6 +3,7 @@ package mvcc
 import (
 	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os/exec"
 	"path/filepath"
@@ -67,7 +68,7 @@ func (l *load) commit(ids ...int) {
 func (l *load) newRow() int { l.cold++; return l.cold }
 
 func (l *load) pass() *pass {
-	p := l.vacuum()
+	p := l.vacuum(new(pass))
 	l.visited, l.read = l.visited+p.visited, l.read+p.read
 	return p
 }
@@ -145,7 +146,7 @@ func (l *load) phase(rng *rand.Rand, turns int) {
 
 const loadPhases = 6
 
-var loadSize = flag.Int("turns", 150, "of each phase in TestVacuumCostsFollowWrites")
+var loadSize = flag.Int("turns", 150, "of each phase in the tests TestVacuumCosts*, or their readers")
 
 // A write pays for the visits of its row while that is dirty, and for one visit at each kind of event that releases
 // it. A pass that reads all waiting rows, or all waiting versions of a row, exceeds these bounds many times.
@@ -175,6 +176,59 @@ func TestVacuumCostsFollowWrites(t *testing.T) {
 	}
 }
 
+// Each reader keeps its own version of one row, and half of them end before one pass. An older reader stays, so that
+// the horizon frees nothing.
+//
+//ci:skip sim,race -- It runs one goroutine.
+func TestVacuumCostsAmongManyReaders(t *testing.T) {
+	const versionsEach = 10
+	l := newLoad("epoch intervals")
+	begun(l.Begin(Snapshot))
+	var readers []*Txn[int]
+	for range *loadSize {
+		l.commit(hotRow)
+		readers = append(readers, begun(l.Begin(Snapshot)))
+	}
+	l.commit(hotRow)
+	l.limits.surplus = -1 << 40 // each pass trims
+	for first := range 2 {
+		l.pass()
+		for i := first; i < len(readers); i += 2 {
+			wantError(readers[i].Commit(), nil)
+		}
+	}
+	l.pass()
+	waits := l.scope(new(rowKey(0))).rows.stripes[0].data.Read().byCSN
+	if l.read > versionsEach*l.writes || cap(waits.readers) > 0 || l.Versions() != 1 {
+		t.Errorf("%d writes cost reads of %d versions; %d versions and room for %d readers are left",
+			l.writes, l.read, l.Versions(), cap(waits.readers))
+	}
+}
+
+// A reader that ends hands its groups to the next one. That must not cost a step for each of them.
+func TestQueueAbsorbsTheShorter(t *testing.T) {
+	const long, short, depth = 1000, 3, 11
+	for _, sizes := range [][2]int{{long, short}, {short, long}} {
+		var moves, unused int32
+		var queues [2]queue[uint64]
+		for i, rng := 0, rand.New(rand.NewPCG(1, 0)); i < len(queues); i++ {
+			for range sizes[i] {
+				key := rng.Uint64()
+				queues[i].add(key, key)
+			}
+		}
+		queues[0].position = func(uint64) *int32 { moves++; return &unused }
+		if queues[0].absorb(queues[1].waiters); moves > short*depth {
+			t.Errorf("merging queues of %v makes %d moves", sizes, moves)
+		}
+		var keys []uint64
+		queues[0].release(math.MaxUint64, func(w waiter[uint64]) { keys = append(keys, w.item) })
+		if len(keys) != long+short || !slices.IsSorted(keys) {
+			t.Errorf("queues of %v release %d keys, sorted: %v", sizes, len(keys), slices.IsSorted(keys))
+		}
+	}
+}
+
 // The counters of a pass miss work that nobody has thought of counting. So this test counts how often each statement of
 // the store runs. With eight times the rows and passes, one that reads all waiting rows runs 64 times as often.
 func TestNoStatementIsQuadratic(t *testing.T) {
@@ -185,7 +239,7 @@ func TestNoStatementIsQuadratic(t *testing.T) {
 	counts := func(turns int) map[string]int {
 		profile := filepath.Join(t.TempDir(), "profile")
 		if out, err := exec.Command("go", "test", "-covermode=count", "-coverprofile="+profile,
-			"-run=^TestVacuumCostsFollowWrites$", fmt.Sprint("-turns=", turns)).CombinedOutput(); err != nil {
+			"-run=^TestVacuumCosts", fmt.Sprint("-turns=", turns)).CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
 		blocks := map[string]int{}

@@ -9,11 +9,11 @@
 //	version  A  B   C   D
 //	CSN      5  12  15  18
 //
-// Each write makes the row dirty, so the next vacuum visits it. At CSN 20, the manager reports the read points: 10, and
-// all from 20 on. Point 10 sees A, and the others see D, so the vacuum removes B and C. After three visits it parks
-// the row, and no vacuum reads it while it waits. When the reader ends, the horizon passes the xid that replaced A.
-// That makes the row dirty again, and the next visit removes A. To change this, read backlog.go for which rows are
-// visited, and visit.go for what a visit removes. Every edit of a row goes through change.go.
+// Each write makes the row dirty, so the next vacuums visit it. At CSN 20, the manager reports the read points: 10, and
+// all from 20 on. Point 10 sees A, and the others see D, so the vacuum removes B and C. Because A stays, the row is
+// soon parked, and no vacuum reads it. When the reader ends, the horizon passes the mark of A's deleter. (A mark is the
+// xid or stamp of a creator or deleter.) That makes the row dirty again, and the next visit removes A. Read backlog.go
+// for which rows are visited, and visit.go for what a visit removes. Every edit of a row goes through change.go.
 //
 // A [Conn] runs one transaction after another through a [core.Session]. [Store.Begin]
 // starts a transaction without a connection. A Conn reuses its Txn and the memory of its snapshot. So do not
@@ -117,8 +117,9 @@
 //
 // [Store.Vacuum] visits the rows that were written recently, and those that the end of a reader, writer or pin has
 // released. So a long transaction costs memory, but does not make each vacuum slower, even with thousands of
-// savepoints. There are two exceptions. If a transaction keeps rewriting one row, each vacuum reads all its uncommitted
-// versions of that row. If you finish a parent in the manager, each vacuum looks up all its active savepoints.
+// savepoints. There are three exceptions. If a transaction keeps rewriting one row, each vacuum reads all its
+// uncommitted versions of that row. If you finish a parent in the manager, each vacuum looks up all its active
+// savepoints. With Options.Intervals, the end of a reader costs a step for each younger one that keeps a version.
 //
 // The vacuum that removes a burst of versions also frees the arrays that held them. So that hot rows need not allocate,
 // the store keeps up to 4 MiB of spare arrays, plus room for four times the writes between two vacuums. A vacuum of an

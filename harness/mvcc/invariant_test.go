@@ -57,7 +57,7 @@ func TestInvariant(t *testing.T) {
 			defer func() { p = recover() }()
 			for i := range rows.stripes {
 				if st := &rows.stripes[i]; st.data.Read().chains.get(place{id: 1}) != nil {
-					st.sweep(&pass{bound: m.PeekNext(), guard: now, m: m, live: &s.live}, false, &usage{})
+					st.sweep(&pass{bound: m.PeekNext(), guard: now, m: m, live: &s.live}, nil, false, &usage{})
 				}
 			}
 			return nil

@@ -2,6 +2,7 @@ package mvcc
 
 import (
 	"fmt"
+	"reflect"
 
 	"xidlab/core"
 	"xidlab/internal/test/idletest"
@@ -61,7 +62,7 @@ func (m *model) readPoints() (points []readPoints) {
 func (m *model) checkGroups(t *table[int], sets []readPoints) {
 	p := &pass{stamps: m.store.order.stamps()}
 	for i := range t.stripes {
-		checkQueues(t.stripes[i].data.Read())
+		checkStripe(t.stripes[i].data.Read())
 		for at, c := range t.stripes[i].data.Read().chains.all() {
 			since := uint64(0)
 			for k, v := range c.versions {
@@ -79,10 +80,16 @@ func (m *model) checkGroups(t *table[int], sets []readPoints) {
 	}
 }
 
-// checkQueues checks the order of each queue, and that no chain is in one of them twice.
-func checkQueues(d *striped[int]) {
+// checkStripe checks the order of each queue, and that no chain is in one of them twice. It also checks the chains.
+func checkStripe(d *striped[int]) {
 	checkQueue(&d.horizon)
+	checkVacated(d.dirty)
+	for _, c := range d.chains.all() {
+		checkVacated(c.versions)
+		checkCopy(*c)
+	}
 	if d.byCSN != nil {
+		checkVacated(d.byCSN.readers)
 		checkQueue(&d.byCSN.ahead)
 		for _, r := range d.byCSN.readers {
 			checkQueue(&r.waiting)
@@ -91,6 +98,7 @@ func checkQueues(d *striped[int]) {
 }
 
 func checkQueue[T entry[int] | *chain[int]](q *queue[T]) {
+	checkVacated(q.waiters)
 	seen := map[T]bool{}
 	for i, w := range q.waiters {
 		lost := q.position != nil && int(*q.position(w.item)) != i+1
@@ -98,6 +106,29 @@ func checkQueue[T entry[int] | *chain[int]](q *queue[T]) {
 			panic(fmt.Sprintf("waiter %d of %v is there twice, or at the wrong position", i, q.waiters))
 		}
 		seen[w.item] = true
+	}
+}
+
+// checkVacated checks that the spare capacity of a slice keeps nothing from the Go GC.
+func checkVacated[E any](s []E) {
+	for _, e := range s[len(s):cap(s)] {
+		if !reflect.ValueOf(e).IsZero() {
+			panic(fmt.Sprintf("a vacated slot still has %+v", e))
+		}
+	}
+}
+
+// checkCopy checks that the copy of c has the newest version, without which readers would take the latch.
+func checkCopy(c chain[int]) {
+	if c.copy == nil {
+		return
+	}
+	got, want := &c.copy.versions[0], &rowCopy{}
+	c.copy = want
+	c.publish()
+	v := &want.versions[0]
+	if v.creator.Load() != 0 && (got.creator.Load() == 0 || got.value.Load() != v.value.Load()) {
+		panic(fmt.Sprintf("the copy lacks the newest of %+v", c.versions))
 	}
 }
 

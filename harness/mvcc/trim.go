@@ -46,6 +46,9 @@ func (d *striped[V]) measure(u *usage) {
 	perVersion, perEntry := int64(unsafe.Sizeof(version[V]{})), int64(unsafe.Sizeof(waiter[entry[V]]{}))
 	entries := beyondSlack(cap(d.dirty), len(d.dirty)) + beyondSlack(cap(d.horizon.waiters), len(d.horizon.waiters)) +
 		beyondSlack(int(d.chains.peak), len(d.chains.sparse)) // a slot of the map is about as large as an entry
+	if w := d.byCSN; w != nil {
+		entries += beyondSlack(cap(w.ahead.waiters)+cap(w.readers), len(w.ahead.waiters)+len(w.readers))
+	}
 	u.spare += perVersion*beyondSlack(d.arrays.capacity, d.arrays.used) + perEntry*entries
 	u.parked += perVersion * 2 * inlineVersions * int64(len(d.horizon.waiters))
 	u.written += perVersion * int64(d.written-d.counted)
@@ -121,6 +124,9 @@ func (t *table[V]) trim() {
 		st.latch.Lock()
 		d := st.data.Write()
 		d.dirty, d.horizon.waiters = trimmed(d.dirty), trimmed(d.horizon.waiters)
+		if w := d.byCSN; w != nil {
+			w.ahead.waiters, w.readers = trimmed(w.ahead.waiters), trimmed(w.readers)
+		}
 		if beyondSlack(d.arrays.capacity, d.arrays.used) > 0 {
 			d.arrays.trim()
 		}

@@ -3,13 +3,16 @@ package mvcc
 import "xidlab/core"
 
 // visit removes what it can from a dirty chain, and reports whether the chain stays dirty.
-func (d *striped[V]) visit(e entry[V], p *pass, buries bool) (dirty bool) {
+func (d *striped[V]) visit(e entry[V], released map[*chain[V]]uint64, p *pass, buries bool) (dirty bool) {
 	c, undecided, from := e.chain, len(p.undecided), 0
 	if c.inHorizon != 0 && c.settled > 0 && !c.versions[1].committedBy(p.oldest, p) {
-		from = int(c.settled) // neither the horizon nor the oldest read point frees an earlier version
+		from = int(c.settled)           // neither the horizon nor the oldest read point frees an earlier version
+		if csn, ok := released[c]; ok { // but the end of another reader does
+			from = c.settledBelow(csn, p)
+		}
 	}
-	from, p.visited = d.shorten(c, from, p), p.visited+1
-	n, rest := len(c.versions), c.versions[c.settled:]
+	d.change(c, nil, func() (e effect) { from, e = c.compact(from, p); return e })
+	n, rest := len(c.versions), c.versions[c.settled:] // the chain is idle if these need no further visit
 	idle := n == 0 || len(rest) == 1 && rest[0].xminHint == committed && rest[0].xmax == core.None
 	switch c.visits--; {
 	case idle && n <= 1: // it leaves the backlog; a reader that still has it will find nothing to do
@@ -29,12 +32,6 @@ func (d *striped[V]) visit(e entry[V], p *pass, buries bool) (dirty bool) {
 	return c.visits > 0
 }
 
-// shorten applies [chain.compact].
-func (d *striped[V]) shorten(c *chain[V], from int, p *pass) int {
-	d.change(c, nil, func() (e effect) { from, e = c.compact(from, p); return e })
-	return from
-}
-
 // committedAt returns the CSN of the version's creator, or 0 if the store does not know it.
 func (v *version[V]) committedAt(p *pass) uint64 {
 	if p.stamps && v.xminHint == committed {
@@ -46,8 +43,7 @@ func (v *version[V]) committedAt(p *pass) uint64 {
 // committedBy reports whether that CSN is known and at most csn. An unknown one wraps around.
 func (v *version[V]) committedBy(csn uint64, p *pass) bool { return v.committedAt(p)-1 < csn }
 
-// groupBefore returns the start and the CSN of the group that ends before the version i. A group is a version with a
-// known CSN, and the versions without one that follow it. The first group of a chain may have no CSN at all.
+// groupBefore returns the start and the CSN of the group that ends before the version i. The first one may have no CSN.
 func (c *chain[V]) groupBefore(i int, p *pass) (start int, csn uint64) {
 	for start = i; start > 0 && csn == 0; csn = c.versions[start].committedAt(p) {
 		start--
@@ -55,8 +51,8 @@ func (c *chain[V]) groupBefore(i int, p *pass) (start int, csn uint64) {
 	return start, csn
 }
 
-// compact reads the versions from the index from on. It returns the index of the oldest one that it has needed.
-// It removes the marks of aborted writers, and two kinds of committed versions:
+// compact reads the versions from the index from on. It returns from, or a lower index if it had to look further back;
+// park must start there. It removes the marks of aborted writers, and two kinds of committed versions:
 //   - A version whose deleter has committed below the horizon.
 //   - A group that no read point sees. The commits in a chain have ascending CSNs, so a group is visible only from its
 //     own CSN on, and below that of the next group. The last group stays even if it is deleted, because writers need it
@@ -95,7 +91,7 @@ func (c *chain[V]) compact(from int, p *pass) (_ int, e effect) {
 			continue
 		}
 		if v.xmax != core.None {
-			if c.replaced(i) && vs[i+1].xminHint == committed {
+			if v.xmaxHint == unknown && c.replaced(i) && vs[i+1].xminHint == committed {
 				v.xmaxHint = committed
 			}
 			switch deleter := p.resolve(v.xmax, &v.xmaxHint); {
@@ -113,7 +109,7 @@ func (c *chain[V]) compact(from int, p *pass) (_ int, e effect) {
 		kept++
 	}
 	clear(vs[kept:])
-	p.read, p.removed = p.read+len(vs)-from, p.removed+len(vs)-kept
+	p.visited, p.read, p.removed = p.visited+1, p.read+len(vs)-from, p.removed+len(vs)-kept
 	c.versions, c.settled = vs[:kept], int32(max(min(settled, kept-1), 0))
 	return from, e
 }
