@@ -1,7 +1,7 @@
 package mvcc
 
 // A queue is a binary heap of items, each of which waits until a rising number reaches its key. The lowest key is
-// first. With container/heap, it would take three times as many instructions.
+// first. Package container/heap is too slow for the vacuum beside many readers.
 type queue[T any] struct {
 	waiters  []waiter[T]
 	position func(T) *int32 // returns where an item has its index plus 1, or 0 if it is not in the queue; may be nil
