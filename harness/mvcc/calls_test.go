@@ -166,7 +166,7 @@ func (s sequencingSpy) GuardCSNs() ([]uint64, uint64)           { s.note("GuardC
 func (s sequencingSpy) OldestPinned() (core.Xid, bool)          { return s.note("OldestPinned").OldestPinned() }
 
 func TestCallsWithHints(t *testing.T) {
-	for intervals, guards := range map[bool]string{false: "OldestCSN", true: "GuardCSNs"} {
+	for intervals, guards := range map[bool]string{false: "OldestCSN", true: "OldestCSN GuardCSNs"} {
 		s := newSpied(t)
 		s.store = Open[int](sequencingSpy{s.spy, s.m}, Options{Stripes: 2, Hints: true, Intervals: intervals})
 		s.expect("a reader", "Retain Release", func() { s.must(s.writing(Snapshot, 0).Commit()) })

@@ -118,6 +118,20 @@ func TestPassedSnapshotStaysRefused(t *testing.T) {
 	refused(t, err, core.ErrTooOld)
 }
 
+// A staleList names a guard that has ended, and no recent commit.
+type staleList struct{ *spec.Manager }
+
+func (staleList) Sequences(core.Sequencer) bool { return true }
+func (staleList) Lists(core.GuardLister) bool   { return true }
+func (staleList) GuardCSNs() ([]uint64, uint64) { return []uint64{0}, 1 }
+
+func TestOldestCSNOutrunsTheList(t *testing.T) {
+	s := mvcc.Open[int](staleList{spec.New()}, mvcc.Options{Hints: true, Intervals: true})
+	if got := vacuumBesideIdleXid(t, s); got != 1 {
+		t.Errorf("the vacuum removed %d versions, want 1", got)
+	}
+}
+
 // A slowHints manager lets other work run between a commit and its hints.
 type slowHints struct {
 	*spec.Manager

@@ -91,10 +91,14 @@ func (o *csnOrder) advance() {
 }
 
 func (o *csnOrder) guards() (csns []uint64, from uint64) {
-	if o.lister != nil {
-		return o.lister.GuardCSNs()
+	var oldest uint64 // a list that lags may still have older CSNs
+	if o.sequencer != nil {
+		oldest = o.sequencer.OldestCSN()
 	}
-	return nil, o.sequencer.OldestCSN()
+	if o.lister != nil {
+		csns, from = o.lister.GuardCSNs()
+	}
+	return slices.DeleteFunc(csns, func(csn uint64) bool { return csn < oldest }), max(from, oldest)
 }
 
 // hasPassed reports whether a vacuum may have removed versions that a registered snapshot needs.

@@ -9,8 +9,7 @@ import (
 //
 // A hot row gains hundreds of versions between two vacuums, and should keep its array. A row that gained as many
 // beside a long reader should not. The two chains look alike, so the vacuum compares totals: it trims all stripes
-// if their spare memory exceeds their demand by limits.surplus. A trim leaves no spare memory. So the writes that
-// made the arrays grow pay for it.
+// if their spare memory exceeds their demand by limits.surplus. The writes that made the arrays grow pay for that.
 type usage struct {
 	spare   int64 // bytes of capacity beyond slack times the length
 	parked  int64 // bytes that the parked chains need at their next write
@@ -22,8 +21,7 @@ const slack = 4
 
 func beyondSlack(capacity, length int) int64 { return max(0, int64(capacity)-slack*int64(length)) }
 
-// A pace predicts the writes between two vacuums. It takes the second largest figure of the recent passes, so that a
-// single burst does not count.
+// A pace predicts the writes between two vacuums as the second largest of the recent passes. One burst does not count.
 //
 // At first only the last two passes are recent, so an idle vacuum frees the arrays. But a program may call Vacuum
 // several times after each batch. It then causes one trim after another, and the window grows to span its batches.
