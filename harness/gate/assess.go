@@ -79,7 +79,7 @@ func (a assessment) check(short Report, xs []float64, figures string) finding {
 	switch {
 	case f.verdict == Undecided:
 		f.needs = needs{first: !short.Confirming, confirmation: short.Confirming}
-	case f.verdict == Pass && a.subject.equal:
+	case f.verdict == Pass && a.subject.exposure == unaffected:
 	case f.verdict != Inconclusive && a.subject.Long.enabled():
 		v := a.rule.vote(short, xs)
 		v.figures = figures

@@ -62,7 +62,7 @@ func (e *Experiment) report(b *Subject) Report {
 	if !e.facts(b.Package).identical {
 		r.Unreached, contradiction = r.Identical, contradictsReach
 	}
-	if b.equal && r.Verdict != Pass && len(b.First) > 0 {
+	if b.exposure == unaffected && r.Verdict != Pass && len(b.First) > 0 {
 		r.Notes = append(r.Notes, contradiction)
 	}
 	if r.Identical || slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 }) {

@@ -23,7 +23,7 @@ func (e *Experiment) addConcurrent(ctx context.Context, g *group) error {
 	usable := map[string][]*candidate{} // by function
 	for _, c := range g.candidates {
 		known[c.Bench] = c
-		if !unfit(c) && !(large && c.excused && c.unreached) {
+		if !unfit(c) && !(large && c.exposure == unaffected) {
 			usable[function(c.Bench)] = append(usable[function(c.Bench)], c)
 		}
 	}

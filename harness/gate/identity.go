@@ -1,11 +1,23 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"xidlab/internal/format"
 )
+
+// An exposure says how the change can affect a benchmark. Benchmarks with a direct one are measured first.
+type exposure int
+
+const (
+	direct     exposure = iota // it reaches changed code, or that was not ruled out
+	indirect                   // its own code is unchanged, but its data or the initialization may differ
+	unaffected                 // all of those are unchanged, so the look can pass it, and a PASS needs no long samples
+)
+
+const inFull = "benchmarks with unchanged code are measured in full, because "
 
 // markIdentical finds the packages whose binaries are equal, and whether the sides' data may differ.
 func (e *Experiment) markIdentical(ctx context.Context) error {
@@ -25,9 +37,7 @@ func (e *Experiment) markIdentical(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if e.facts(p.Path).identical = identical; identical && e.unequalData != "" {
-			e.note("equal binaries are measured in full, because " + e.unequalData)
-		}
+		e.facts(p.Path).identical = identical
 	}
 	return nil
 }
@@ -56,30 +66,32 @@ func (e *Experiment) markUnreached(ctx context.Context) error {
 	return err
 }
 
-// excuse marks the candidates of a group whose code is unchanged.
+// excuse sets the exposure of a group's candidates.
 func (e *Experiment) excuse(g *group) {
-	const inFull = "benchmarks with unchanged code are measured in full, because "
 	f := e.facts(g.pkg.Path)
 	for _, c := range g.candidates {
-		if f.change == nil {
-			c.unreached, c.excused = f.identical && e.Reach, f.identical && e.unequalData == ""
-			continue
+		itself, initialization := !f.identical, false
+		if f.change != nil {
+			itself, initialization = f.change.Reaches(function(c.Bench), e.uncalled(c.Benchmark))
 		}
-		var uncalled []string
-		if e.Uncalled != nil {
-			uncalled = e.Uncalled(c.Benchmark)
-		}
-		itself, initialization := f.change.Reaches(function(c.Bench), uncalled)
-		switch c.unreached = !itself; {
+		switch c.exposure = indirect; {
 		case itself:
+			c.exposure = direct
 		case e.unequalData != "":
 			e.note(inFull + e.unequalData)
 		case initialization:
-			e.note(inFull + "an initializer or TestMain reaches the change in the tests of " + c.Package)
+			e.note(inFull + "an initializer or TestMain reaches the change")
 		default:
-			c.excused = true
+			c.exposure = unaffected
 		}
 	}
+}
+
+func (e *Experiment) uncalled(b Benchmark) []string {
+	if e.Uncalled == nil {
+		return nil
+	}
+	return e.Uncalled(b)
 }
 
 const (
@@ -87,15 +99,15 @@ const (
 	contradictsReach    = "measured in full: its code is unchanged, but its first samples did not agree"
 )
 
-// identicalPair returns the figures of an excused benchmark, or nil if its look contradicts the equal
-// code. It may read a file that does not count as data.
+// identicalPair returns the median pair of an unaffected benchmark's look, or nil if the look contradicts the equal
+// code. The benchmark may read a file that does not count as data.
 func (e *Experiment) identicalPair(c *candidate) *[2]Slice {
-	xs, worse := e.looked(c.Benchmark)
-	if c.look.failed || worse && (len(xs) >= leastPairs || e.Rule.Tally(xs).Slowdown > beyondNoise) {
+	if c.look.failed || e.looksWorse(c.Benchmark, nil) >= clearlyWorse {
 		return nil
 	}
-	if n := len(c.look.pairs); n > 0 {
-		return &c.look.pairs[n-1]
+	if len(c.look.pairs) == 0 {
+		return new(c.listed())
 	}
-	return new(c.listed())
+	byRatio := func(p, q [2]Slice) int { return cmp.Compare(timeRatio(p), timeRatio(q)) }
+	return new(slices.SortedFunc(slices.Values(c.look.pairs), byRatio)[(len(c.look.pairs)-1)/2])
 }

@@ -20,11 +20,7 @@ type look struct {
 
 func (l look) dependent() bool { return len(l.dependentIn) > 0 }
 
-const (
-	looksPerSlice = 10  // the samples of a look are that much shorter than those of a block
-	leastPairs    = 3   // fewer are often all worse by chance
-	beyondNoise   = 0.5 // a slowdown that a single pair rarely shows by chance
-)
+const looksPerSlice = 10 // the samples of a look are that much shorter than those of a block
 
 // pairs returns the samples of c's look. Without any, those of the listing serve if they are long
 // or far apart.
@@ -43,18 +39,18 @@ func timeRatio(p [2]Slice) float64 {
 }
 
 // looked returns the x of each pair of b's look, and whether the working tree was worse in all of them.
-func (e *Experiment) looked(b Benchmark) (xs []float64, alwaysWorse bool) {
+func (e *Experiment) looked(b Benchmark) (xs []float64, everyPair bool) {
 	pairs := e.pairs(e.candidate(b))
-	alwaysWorse = len(pairs) > 0
+	everyPair = len(pairs) > 0
 	for _, p := range pairs {
 		xs = append(xs, math.Log(timeRatio(p)))
-		alwaysWorse = alwaysWorse && len(e.worseUnits(b, [][2]Slice{p}, 2*e.Rule.Threshold)) > 0
+		everyPair = everyPair && len(e.worseUnits(b, [][2]Slice{p}, 2*e.Rule.Threshold)) > 0
 	}
-	return xs, alwaysWorse
+	return xs, everyPair
 }
 
 // lookAtAll takes up to leastBlocks rounds in about a third of the remaining budget. The second half of that time
-// belongs to the excused benchmarks. They get it even if a round has overrun, because blocks would cost far more.
+// belongs to the unaffected benchmarks. They get it even if a round has overrun, because blocks would cost far more.
 func (e *Experiment) lookAtAll(ctx context.Context, scarce bool) error {
 	total := max(e.Left()/3, 1)
 	limit := &budget{total: total, began: e.Now(), now: e.Now}
@@ -84,7 +80,7 @@ func (e *Experiment) lookAt(ctx context.Context, g *group, members []*candidate,
 		return nil
 	}
 	layout := e.First[round%len(e.First)]
-	if members[0].excused && e.facts(g.pkg.Path).identical {
+	if members[0].exposure == unaffected && e.facts(g.pkg.Path).identical {
 		layout = e.First[0]
 	}
 	if err := e.link(ctx, g.pkg.Path, layout); err != nil {

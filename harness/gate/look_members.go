@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func (c *candidate) changed() bool { return c.compared() && !c.excused }
+func (c *candidate) changed() bool { return c.compared() && c.exposure != unaffected }
 
 // lookMembers returns the benchmarks of a group's next round. The group needs none when each has agreed once, unless
 // the budget is scarce and some have changed.
@@ -16,19 +16,19 @@ func (e *Experiment) lookMembers(g *group, total time.Duration, scarce, late boo
 	changedAgree := true
 	for _, c := range g.candidates {
 		most := total / 4 // a costlier benchmark has its blocks as a look
-		if c.excused {
+		if c.exposure == unaffected {
 			most = total
 		}
 		if e.candidates[c.Benchmark] != c || c.CPUs != g.target.CPUs || !c.compared() || c.look.leftOut ||
 			e.blockCost(c) > most {
 			continue
 		}
-		xs, worse := e.looked(c.Benchmark)
-		agrees := len(xs) > 0 && !worse
+		seen := e.looksWorse(c.Benchmark, nil)
+		agrees := seen != notSeen && seen < alwaysWorse
 		switch all = append(all, c); {
-		case !c.excused:
+		case c.changed():
 			changed, changedAgree = append(changed, c), changedAgree && agrees
-		case len(xs) >= leastPairs && slices.Min(xs) > math.Log1p(beyondNoise):
+		case seen == farWorse:
 			// It will be measured in full. A round without the earlier benchmarks could hide that it depends on them.
 		case !agrees:
 			doubtful = append(doubtful, c)
@@ -61,7 +61,7 @@ func (e *Experiment) lookCost() time.Duration { return 3 * e.lookLength() }
 // ran long after the other, a change in the machine's speed would make hundreds of unchanged benchmarks look worse.
 func (e *Experiment) lookParts(g *group, members []*candidate, total time.Duration) (parts [][]*candidate) {
 	size := len(members)
-	if e.oversized(g, total) && slices.ContainsFunc(members, func(c *candidate) bool { return c.unreached && c.excused }) {
+	if e.oversized(g, total) && slices.ContainsFunc(members, func(c *candidate) bool { return c.exposure == unaffected }) {
 		startUp := time.Duration(math.MaxInt64) // of a process; it may take a tenth of a part's time
 		for _, c := range members {
 			startUp = min(startUp, c.sides[B].cost)

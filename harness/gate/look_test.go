@@ -79,7 +79,7 @@ func TestRuledOut(t *testing.T) {
 // Long samples check a FAIL of equal binaries, but not a PASS, which identity supports.
 func TestLongSamplesOfEqualBinaries(t *testing.T) {
 	cfg, s := modelled(1, 0, ample, unchanged, slower)
-	s.Subjects[0].equal, s.Subjects[1].equal = true, true
+	s.Subjects[0].exposure, s.Subjects[1].exposure = unaffected, unaffected
 	if r := finish(t, cfg, s); r[0].Verdict != Pass || r[0].Long.N > 0 || r[1].Verdict != Fail || r[1].Long.Status != LongAgreed {
 		t.Errorf("%+v", r)
 	}

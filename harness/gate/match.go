@@ -20,8 +20,7 @@ type candidate struct {
 	concurrent  bool // it runs goroutines in parallel
 	runParallel bool // by testing.B.RunParallel
 	untraced    bool // it is not known whether it does
-	unreached   bool // its function reaches no changed code, so the others go first
-	excused     bool // its code, initialization and data are unchanged, so the look may pass it
+	exposure    exposure
 	look        look
 	waits       waitLog
 	repaired    bool // it fails on the base alone, and counts as new

@@ -12,13 +12,8 @@ func (e *Experiment) optional(b Benchmark) bool { return e.Optional != nil && e.
 // show no sign of a regression. Any other undecided benchmark is inconclusive.
 func (e *Experiment) leavesOut(b *Subject, final Report) bool {
 	outOfTime := b.Uncalibrated || e.Rule.assess(b, e.AllocTolerance, false).needs.first
-	if !b.optional || final.Verdict != Inconclusive || !outOfTime {
-		return false
-	}
-	xs, worse := e.looked(b.Benchmark)
-	xs = append(xs, new(Report).clean(b.First)...)
-	return len(xs) > 0 && !worse && !allocatesMore(bySide(b.First), e.AllocTolerance) &&
-		e.Rule.Tally(xs).Slowdown < e.Rule.suspicious(len(xs))
+	return b.optional && final.Verdict == Inconclusive && outOfTime &&
+		e.looksWorse(b.Benchmark, nil) < alwaysWorse && e.looksWorse(b.Benchmark, b.First) == notWorse
 }
 
 func (e *Experiment) noteLeftOut(left []Benchmark) {

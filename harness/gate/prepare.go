@@ -166,7 +166,7 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	err = e.sides.Build(ctx, e.First[1:], false, func(pkg string) bool {
 		return slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool {
 			c := e.candidate(b)
-			return b.Package == pkg && !c.excused && e.affordable(e.blockCost(c))
+			return b.Package == pkg && c.exposure != unaffected && e.affordable(e.blockCost(c))
 		})
 	})
 	e.budget.building.Add(int64(e.budget.spent() - listed))

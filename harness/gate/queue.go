@@ -79,20 +79,19 @@ func (q *queue) decided() (n int) {
 // rank prefers benchmarks that are cheap, have had few turns, and may be much slower.
 func (cfg *Config) rank(b *Subject, r *Report) rank {
 	const suspectTurns, triesToSee = 4, 3
-	var xs []float64
-	var worse bool
+	var look []float64
+	var everyPair bool
 	if cfg.looked != nil {
-		xs, worse = cfg.looked(b.Benchmark)
+		look, everyPair = cfg.looked(b.Benchmark)
 	}
-	xs = append(xs, new(Report).clean(b.First)...)
+	seen, xs := cfg.Rule.suspect(look, everyPair, b.First, cfg.tolerance)
 	turn := 1 + (len(b.First)+len(b.Confirming))/ampleBlocks
 	out := rank{class: ordinary, price: float64(max(b.Cost, 1)) * float64(turn*turn), room: b.Cost}
-	slowdown, limit := cfg.Rule.Tally(xs).Slowdown, cfg.Rule.suspicious(len(xs))
-	worse = worse && r.First.N == 0 || allocatesMore(bySide(b.First), cfg.tolerance)
 	switch {
 	case slices.ContainsFunc(r.Exact, Exact.fails): // it fails whatever its time is
-	case turn <= suspectTurns && (slowdown >= limit || worse || r.needs.confirmation):
-		if worse {
+	case turn <= suspectTurns && (seen >= mostlyWorse || r.needs.confirmation):
+		slowdown := cfg.Rule.Tally(xs).Slowdown
+		if seen >= alwaysWorse {
 			slowdown = max(slowdown, 1)
 		}
 		out.class, out.price = suspect, out.price/math.Pow(1+slowdown, 4)
@@ -111,18 +110,10 @@ func (cfg *Config) rank(b *Subject, r *Report) rank {
 		out.class = optional
 	}
 	// Noise makes many suspects in a large suite. Only a clear one goes before the benchmarks that reach the change.
-	if b.unreached && (out.class != suspect || len(xs) < leastPairs || cfg.Rule.Tally(xs).Slowdown < beyondNoise) {
+	if b.exposure != direct && (out.class != suspect || seen < farWorse) {
 		out.class += unreached
 	}
 	return out
-}
-
-// suspicious returns the median slowdown at which so many samples make a benchmark a suspect.
-func (r Rule) suspicious(samples int) float64 {
-	if samples < leastBlocks {
-		return 2 * r.Threshold
-	}
-	return r.Threshold
 }
 
 // next returns the subject that gets a short block next, or -1.

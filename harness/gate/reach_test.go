@@ -43,10 +43,10 @@ func TestExcuse(t *testing.T) {
 		"m.Unused STEXT size=3\n# m/a\nm/a.F STEXT size=4\n"
 	for _, c := range []struct {
 		changed, data, uncalled string
-		unreached, excused      bool
+		want                    exposure
 	}{
-		{"size=1", "", "", false, false}, {"size=2", "", "", true, false}, {"size=3", "", "", true, true},
-		{"size=3", "a file", "", true, false}, {"size=4", "", "", false, false}, {"size=4", "", "m/a", true, true},
+		{"size=1", "", "", direct}, {"size=2", "", "", indirect}, {"size=3", "", "", unaffected},
+		{"size=3", "a file", "", indirect}, {"size=4", "", "", direct}, {"size=4", "", "m/a", unaffected},
 	} {
 		a, _ := reach.Parse(strings.NewReader(listing))
 		b, _ := reach.Parse(strings.NewReader(strings.Replace(listing, c.changed, "size=9", 1)))
@@ -54,8 +54,8 @@ func TestExcuse(t *testing.T) {
 		e.unequalData, e.facts("").change = c.data, reach.Compare("m", [2]reach.Listing{a, b})
 		e.Uncalled = func(Benchmark) []string { return strings.Fields(c.uncalled) }
 		e.excuse(&group{candidates: []*candidate{x}})
-		if x.unreached != c.unreached || x.excused != c.excused || (len(e.Notes) > 0) != (c.unreached != c.excused) {
-			t.Errorf("%+v: unreached %v, excused %v, notes %q", c, x.unreached, x.excused, e.Notes)
+		if x.exposure != c.want || (len(e.Notes) > 0) != (c.want == indirect) {
+			t.Errorf("%+v: exposure %v, notes %q", c, x.exposure, e.Notes)
 		}
 	}
 }
@@ -66,7 +66,7 @@ func TestReachedBenchmarksGoFirst(t *testing.T) {
 		want int
 	}{{nil, 1}, {[]float64{0.2, 0.2, 0.2}, 1}, {[]float64{1}, 1}, {[]float64{1, 1, 1}, 0}} {
 		cfg, s := modelled(1, 0, ample, unchanged, unchanged)
-		s.Subjects[0].unreached, s.Subjects[0].Cost = true, 1
+		s.Subjects[0].exposure, s.Subjects[0].Cost = indirect, 1
 		cfg.looked = func(b Benchmark) ([]float64, bool) {
 			if b == s.Subjects[0].Benchmark {
 				return c.look, c.look != nil
@@ -91,7 +91,10 @@ func TestLookMembers(t *testing.T) {
 		e, _ := withLook(Slice{})
 		g := &group{listTook: c.took}
 		for name, ns := range map[string]float64{"Changed": 1, "Agreed": 1, "Doubtful": 1.2, "Gross": 2} {
-			x := &candidate{Benchmark: Benchmark{Bench: name}, excused: name != "Changed"}
+			x := &candidate{Benchmark: Benchmark{Bench: name}}
+			if name != "Changed" {
+				x.exposure = unaffected
+			}
 			x.sides[A].status, x.sides[B].status = works, works
 			x.look.pairs = slices.Repeat([][2]Slice{{{Nanoseconds: 1}, {Nanoseconds: ns}}}, leastPairs)
 			g.candidates, e.candidates[x.Benchmark] = append(g.candidates, x), x
@@ -109,16 +112,16 @@ func TestLookMembers(t *testing.T) {
 func TestLookParts(t *testing.T) {
 	for _, c := range []struct {
 		took, startUp time.Duration
-		excused       bool
+		exposure      exposure
 		want          string
 	}{
-		{time.Hour, 0, true, "[42 42 6]"}, {0, 0, true, "[90]"}, {time.Hour, 0, false, "[90]"},
-		{time.Hour, time.Minute, true, "[90]"},
+		{time.Hour, 0, unaffected, "[42 42 6]"}, {0, 0, unaffected, "[90]"}, {time.Hour, 0, indirect, "[90]"},
+		{time.Hour, time.Minute, unaffected, "[90]"},
 	} {
 		e, _ := withLook(Slice{})
 		g := &group{listTook: c.took}
 		for i := range 90 {
-			x := &candidate{unreached: true, excused: c.excused}
+			x := &candidate{exposure: c.exposure}
 			x.Bench, x.sides[B].cost = fmt.Sprintf("F%d/%d", i/3, i), c.startUp
 			g.candidates = append(g.candidates, x)
 		}

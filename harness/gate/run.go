@@ -33,7 +33,7 @@ type Config struct {
 	longSlice     func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
 	calibrateLong func(ctx context.Context, b *Subject) error
 	calibrate     func(ctx context.Context, b *Subject) error
-	looked        func(Benchmark) (xs []float64, alwaysWorse bool)
+	looked        func(Benchmark) (xs []float64, everyPair bool)
 	amend         func(Report) Report // adds what the blocks cannot show
 	tolerance     float64             // [Options.AllocTolerance]
 	relink        bool                // see [Config.layout]
@@ -80,9 +80,8 @@ type Subject struct {
 	Units     map[string]Unit `json:"units,omitempty"`     // the custom metrics that are judged
 	Identical *[2]Slice       `json:"identical,omitempty"` // a sample of each side, if the benchmark passes by identity
 
-	equal     bool // its code and data are equal, so a PASS needs no long samples
-	unreached bool // its function reaches no changed code
-	optional  bool // see [Options.Optional]
+	exposure exposure
+	optional bool // see [Options.Optional]
 }
 
 // A Progress describes the latest block and how far the run has advanced.

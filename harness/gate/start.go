@@ -37,11 +37,10 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 		if b.Long.Length != e.Long {
 			b.Long = LongSamples{Length: e.Long}
 		}
-		c := e.candidate(b.Benchmark)
-		b.Identical, b.equal, b.unreached, b.optional = nil, c.excused, c.unreached, e.optional(b.Benchmark)
+		b.Identical, b.exposure, b.optional = nil, e.candidate(b.Benchmark).exposure, e.optional(b.Benchmark)
 	}
 	scarce := !e.affordable(2 * s.round())
-	if e.Base != "" && (len(s.Subjects) != 1 || s.Subjects[0].equal) {
+	if e.Base != "" && (len(s.Subjects) != 1 || s.Subjects[0].exposure == unaffected) {
 		if err := e.lookAtAll(ctx, scarce); err != nil {
 			return err
 		}
@@ -49,12 +48,13 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 	reserve := e.Left() / 3
 	for _, b := range s.Subjects {
 		c := e.candidate(b.Benchmark)
-		if b.equal && b.Uncalibrated {
+		if b.exposure == unaffected && b.Uncalibrated {
 			b.Identical = e.identicalPair(c)
 		}
+		later := scarce || b.optional || e.Reach && b.exposure != direct
 		if !b.Uncalibrated {
 			e.markDependent(ctx, c)
-		} else if b.Identical == nil && !scarce && !b.optional && !b.unreached && e.affordable(b.Cost) {
+		} else if b.Identical == nil && !later && e.affordable(b.Cost) {
 			if err := e.calibrate(ctx, b, reserve); err != nil {
 				return err
 			}
@@ -67,7 +67,7 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 // round estimates the duration of one block of each changed and required benchmark that has none yet.
 func (s *State) round() (sum time.Duration) {
 	for _, b := range s.Subjects {
-		if !b.equal && !b.optional && b.Error == "" && b.Untimed == "" && len(b.First) == 0 {
+		if b.exposure != unaffected && !b.optional && b.Error == "" && b.Untimed == "" && len(b.First) == 0 {
 			sum += b.Cost
 		}
 	}
