@@ -2,8 +2,12 @@ package gate
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"slices"
 	"strings"
+
+	"xidlab/internal/format"
 )
 
 // A finding is the verdict on one quantity of a benchmark: its time, an allocation count or a
@@ -53,10 +57,19 @@ func (r Rule) assess(b *Subject, tolerance float64, final bool) Report {
 		moreLong: !final && b.Long.Obstacle == "" && long.Dropped <= mostDropped*(len(xs)+1),
 	}
 	out := a.short(b)
+	if !out.Confirming && a.gross(b.First) {
+		out.Verdict = Fail
+		out.Reason = fmt.Sprintf("%s slower, confirmed by all %d samples", format.Percent(out.First.Slowdown), sliceCount*out.First.N)
+	}
 	if b.Long.Length > 0 {
 		out.Long = LongReport{Tally: r.Tally(xs), Nanos: long.Nanos, Dropped: long.Dropped}
 	}
-	time := a.check(out, xs, longAndShort(percentOrFactor(out.Long.Slowdown), percentOrFactor(out.First.Slowdown)))
+	steady := a.rule.vote(out, xs)
+	steady.figures = longAndShort(percentOrFactor(out.Long.Slowdown), percentOrFactor(out.First.Slowdown))
+	if a.gross(b.Long.Blocks) {
+		steady.verdict = Fail
+	}
+	time := a.check(out, steady)
 	out.Long.TimeDiffers = time.status == LongDecided || time.status == LongDisputed
 	findings := slices.Concat([]finding{time}, a.allocations(&out), a.metrics(&out))
 	out.combine(findings)
@@ -73,16 +86,34 @@ func (a assessment) short(b *Subject) Report {
 	return a.rule.short(b)
 }
 
-// check turns the report on short samples into a finding, given the x of the long blocks.
-func (a assessment) check(short Report, xs []float64, figures string) finding {
+// grossBlocks are the fewest for a gross slowdown.
+const grossBlocks = 2
+
+// gross reports whether a slowdown is too large to need the sign test: every sample of B takes over twice as long as
+// every sample of A. Independent samples of equal builds show that with a probability of at most 16^-blocks. It takes
+// one more block unless calibration has shown the slowdown too, and fewer if no more blocks follow.
+func (a assessment) gross(blocks []Block) bool {
+	need := max(int(math.Ceil(math.Log2(10*a.rule.FailAt())/sliceCount)), grossBlocks)
+	if a.final {
+		need = grossBlocks
+	}
+	if !a.subject.Gross {
+		need++
+	}
+	byTime := func(x, y Slice) int { return cmp.Compare(x.Nanoseconds, y.Nanoseconds) }
+	samples := bySide(valid(blocks))
+	return len(samples[A]) >= 2*need &&
+		slices.MinFunc(samples[B], byTime).Nanoseconds > 2*slices.MaxFunc(samples[A], byTime).Nanoseconds
+}
+
+// check turns the report on short samples into a finding, given the vote of the long blocks.
+func (a assessment) check(short Report, v vote) finding {
 	f := finding{verdict: short.Verdict, reason: short.Reason}
 	switch {
 	case f.verdict == Undecided:
 		f.needs = needs{first: !short.Confirming, confirmation: short.Confirming}
 	case f.verdict == Pass && a.subject.exposure == unaffected:
 	case f.verdict != Inconclusive && a.subject.Long.enabled():
-		v := a.rule.vote(short, xs)
-		v.figures = figures
 		return v.settle(f, a.moreLong)
 	}
 	return f

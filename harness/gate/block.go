@@ -84,6 +84,11 @@ func complete(blocks []Block) []Block {
 	return slices.DeleteFunc(slices.Clone(blocks), func(b Block) bool { return len(b.Slices) < sliceCount })
 }
 
+// valid returns the blocks that count.
+func valid(blocks []Block) []Block {
+	return slices.DeleteFunc(complete(blocks), func(b Block) bool { return b.Disturbed() != "" })
+}
+
 func bySide(blocks []Block) (samples [2][]Slice) {
 	for i := range blocks {
 		for k, s := range blocks[i].Slices {

@@ -86,6 +86,7 @@ func matches(t *testing.T, got string, patterns ...string) {
 
 func TestLongSamples(t *testing.T) {
 	lateBytes := extraBytes(func(n float64) float64 { return 8 * max(n-100_000, 0) })
+	lateGross := extra(func(n float64) float64 { return 2500 * n * min(math.Floor(n/500_000), 1) })
 	for name, c := range map[string]struct {
 		model  model
 		budget time.Duration
@@ -97,6 +98,9 @@ func TestLongSamples(t *testing.T) {
 		"periodic":             {periodicWork, ample, `FAIL decided 11 long samples decide: \+40.0 % \(short samples: \+0.0 %\)`},
 		"periodic, two blocks": {periodicWork, 12 * time.Second, `INCONCLUSIVE disputed 2 long samples disagree`},
 		"periodic, no room":    {periodicWork, 4 * time.Second, `PASS unchecked 0 short samples only: no time`},
+		"late and gross":       {lateGross, ample, `FAIL decided 4 long samples decide: \+250.0 %`},
+		"gross, three blocks":  {lateGross, 32 * time.Second, `FAIL decided 3`},
+		"gross, two blocks":    {lateGross, 22 * time.Second, `INCONCLUSIVE disputed 2`},
 		"one-time":             {lazyTable, ample, `PASS decided 7 long samples decide: \+0.9 % \(short samples: \+30.0 %\)`},
 		"one-time, two blocks": {lazyTable, 12 * time.Second, `INCONCLUSIVE disputed 2`},
 		"one-time, no room":    {lazyTable, 4 * time.Second, `FAIL unchecked 0 30.0 % slower.*short samples only`},

@@ -136,7 +136,9 @@ func (a assessment) metric(unit Unit, short, long Metric) finding {
 	}
 	report := a.short(&Subject{First: first, Confirming: confirming})
 	report.Reason = map[Verdict]string{Fail: "worse: " + short.String(), Inconclusive: "undecided: " + short.String()}[report.Verdict]
-	return a.check(report, new(Report).clean(steady), longAndShort(long.String(), short.String()))
+	v := a.rule.vote(report, new(Report).clean(steady))
+	v.figures = longAndShort(long.String(), short.String())
+	return a.check(report, v)
 }
 
 // asTimes returns blocks whose [Block.X] says how much worse a metric is on side B, so that the

@@ -39,6 +39,9 @@ func TestQuickFails(t *testing.T) {
 		{Slice{Nanoseconds: 4 * slowOp}, 1, 3, Fail, Fail},
 		{Slice{Nanoseconds: 4 * slowOp}, 300, 4, Undecided, Fail},
 		{Slice{Nanoseconds: 4 * slowOp}, 300, 5, Fail, Fail},
+		{Slice{Nanoseconds: 2.5 * slowOp}, 1, 2, Undecided, Inconclusive},
+		{Slice{Nanoseconds: 2.5 * slowOp}, 1, 3, Undecided, Fail},
+		{Slice{Nanoseconds: 2.5 * slowOp}, 1, 4, Fail, Fail},
 		{Slice{Nanoseconds: 2 * slowOp}, 1, 5, Undecided, Inconclusive},
 		{Slice{Nanoseconds: slowOp, Allocs: 1}, 300, 2, Undecided, Inconclusive},
 		{Slice{Nanoseconds: slowOp, Allocs: 1}, 300, 3, Undecided, Fail},
@@ -70,6 +73,7 @@ func TestQuickErrorRates(t *testing.T) {
 		{"30 % noise", grossBlocks, func(Side) Slice { return Slice{Nanoseconds: slowOp * math.Exp(0.3*rng.NormFloat64())} }},
 		{"half of all processes ten times slower", grossBlocks, twoSpeeds(0.5)},
 		{"the same in bursts", grossBlocks, twoSpeeds(0.3)},
+		{"two speeds, with one more block", grossBlocks + 1, twoSpeeds(0.5)},
 		{"half of all processes allocate", constantBlocks, func(Side) Slice { return Slice{Nanoseconds: slowOp, Allocs: float64(rng.IntN(2))} }},
 	} {
 		runs, wrong := 500**simulations, 0

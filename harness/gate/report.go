@@ -165,10 +165,7 @@ func (r *Result) explanation() string {
 	}
 	text := fmt.Sprintf("FAIL needs an e-value (strength of evidence) of %.4g for \"slower\", a change of at least %s, and a confirming second measurement; PASS needs an e-value of 20 for \"not slower by %s\".",
 		r.Rule.perTest(0, r.Long > 0).FailAt(), signed(r.Rule.Threshold), format.Percent(2*r.Rule.Threshold))
-	if slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return strings.Contains(b.Reason, confirmedByAll) }) {
-		text += " A threefold slowdown fails sooner, if every sample shows it."
-	}
-	return text
+	return text + " A slowdown of over twofold fails sooner, if every sample shows it."
 }
 
 // WriteTable writes the result as a text table. In a large suite, it only counts the rows with unchanged code.

@@ -15,8 +15,7 @@ func (s *State) WriteSamples(w io.Writer, side Side) error {
 	out := bufio.NewWriter(w)
 	declared, config := map[string]bool{}, ""
 	write := func(b *Subject, length string, iterations int, blocks []Block) {
-		valid := slices.DeleteFunc(complete(blocks), func(b Block) bool { return b.Disturbed() != "" })
-		for _, sample := range bySide(valid)[side] {
+		for _, sample := range bySide(valid(blocks))[side] {
 			if next := fmt.Sprintf("pkg: %s\nsamples: %s\n", b.Package, length); next != config {
 				config = next
 				fmt.Fprint(out, config)

@@ -1,9 +1,7 @@
 package gate
 
 import (
-	"cmp"
 	"fmt"
-	"math"
 	"slices"
 
 	"xidlab/internal/format"
@@ -44,10 +42,6 @@ func (r Rule) Report(b *Subject) Report { return r.assess(b, 0, false) }
 func (r Rule) short(b *Subject) Report {
 	out := Report{Benchmark: b.Benchmark}
 	out.First = r.Tally(out.clean(b.First))
-	// Independent samples of equal builds show a wide gap with a probability of about 16^-blocks at most.
-	if out.failGross(b, int(math.Ceil(math.Log2(10*r.FailAt())/sliceCount))) {
-		return out
-	}
 	out.Verdict = r.Judge(out.First)
 	if len(b.First) >= r.Blocks*(1+mostDropped) && out.Verdict == Undecided {
 		out.Verdict = Inconclusive
@@ -73,27 +67,6 @@ func (r Rule) short(b *Subject) Report {
 	return out
 }
 
-// grossBlocks are enough for a gross slowdown, if no more blocks follow.
-const grossBlocks = 2
-
-const confirmedByAll = "confirmed by all"
-
-// failGross makes the report a FAIL if the slowdown is too large to need the sign test. Calibration must
-// have shown it, and in at least that many blocks, the fastest sample of B must take twice as long as
-// the slowest of A.
-func (r *Report) failGross(b *Subject, blocks int) bool {
-	if !b.Gross || r.First.N < max(blocks, grossBlocks) {
-		return false
-	}
-	byTime := func(x, y Slice) int { return cmp.Compare(x.Nanoseconds, y.Nanoseconds) }
-	samples := bySide(b.First)
-	if slices.MinFunc(samples[B], byTime).Nanoseconds < 2*slices.MaxFunc(samples[A], byTime).Nanoseconds {
-		return false
-	}
-	r.Verdict, r.Reason = Fail, fmt.Sprintf("%s slower, %s %d samples", format.Percent(r.First.Slowdown), confirmedByAll, sliceCount*r.First.N)
-	return true
-}
-
 // Final is like Report, for when no more blocks will be run. Undecided becomes Inconclusive. A
 // FAIL remains a FAIL if time ran out before it was confirmed, because the first phase alone is
 // sufficient evidence. A benchmark that allocates more fails, regardless of its time.
@@ -106,7 +79,7 @@ func (r Rule) final(b *Subject, tolerance float64) Report { return r.assess(b, t
 func (r Rule) shortFinal(b *Subject) Report {
 	out := r.short(b)
 	switch {
-	case out.Verdict != Undecided, out.failGross(b, grossBlocks):
+	case out.Verdict != Undecided:
 	case out.Confirming:
 		out.Verdict, out.Reason = Fail, fmt.Sprintf("%s slower; no time was left to confirm it", format.Percent(out.First.Slowdown))
 	default:
