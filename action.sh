@@ -24,21 +24,46 @@ includes() { git merge-base --is-ancestor --end-of-options "$2" "$1" 2>/dev/null
 # edited succeeds if an earlier step has changed a tracked file or added a Go file.
 edited() { ! git diff --quiet HEAD -- || [[ $(git ls-files --others --exclude-standard '*.go') ]]; }
 
+# default_branch_obstacle prints why the checked-out branch cannot be compared with the default branch, if it cannot.
+default_branch_obstacle() {
+	local default=origin/$GATE_DEFAULT_BRANCH
+	if ! exists "$default"; then
+		echo "The checkout lacks $default. Check out with fetch-depth: 0."
+	elif includes "$default" HEAD; then
+		echo "The branch has no commit that $default lacks."
+	elif git merge-base "$default" HEAD &>/dev/null; then
+		return
+	elif [[ $(git rev-parse --is-shallow-repository) == true ]]; then
+		echo "The checkout lacks the merge base with $default. Check out with fetch-depth: 0."
+	else
+		echo "The branch has no commit in common with $default. Give the input base to choose another base."
+	fi
+}
+
 # choose_base sets $base to what the gate compares with, or fails if that would be the checked-out commit itself.
 choose_base() {
-	local event_base=${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF}
+	local event_base=${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF} obstacle='' warning=''
 	case ${GITHUB_EVENT_NAME:-} in
 	merge_group) event_base=${GATE_QUEUE_BASE:-} ;;
 	push)
 		# A new branch has no previous commit, and after a forced push the clone may lack it.
 		event_base=${GATE_PUSH_BASE:-}
-		exists "$event_base" || event_base=${GATE_DEFAULT_BRANCH:+origin/$GATE_DEFAULT_BRANCH}
+		if ! exists "$event_base"; then
+			event_base=${GATE_DEFAULT_BRANCH:+origin/$GATE_DEFAULT_BRANCH}
+		elif [[ ${GATE_DEFAULT_BRANCH:-} && ${GITHUB_REF:-} == refs/heads/* &&
+			$GITHUB_REF != "refs/heads/$GATE_DEFAULT_BRANCH" ]]; then
+			# The previous commit would hide the branch's earlier slowdowns, and blame it for those that it merges.
+			obstacle=$(default_branch_obstacle)
+			[[ $obstacle ]] || event_base=origin/$GATE_DEFAULT_BRANCH
+			warning=${obstacle:+"The gate compares only with the commit before the push, $event_base. $obstacle"}
+		fi
 		;;
 	pull_request_target)
 		includes HEAD "${GATE_PULL_HEAD:-}" || fail 2 "Under pull_request_target, the checkout lacks the pull request." \
 			"Checking it out would run its code with your secrets. Run the gate on the event pull_request instead."
 		;;
 	esac
+	[[ $base || -z $warning ]] || annotate warning "$warning"
 	base=${base:-$event_base}
 	[[ $base ]] || fail 2 "The input base has no default for this event. Give a branch or commit, such as HEAD^."
 	if ! exists "$base" && exists "origin/$base"; then
@@ -48,6 +73,7 @@ choose_base() {
 	if [[ ${GITHUB_EVENT_NAME:-} == push ]] && exists "$event_base" && ! includes "$event_base" HEAD &&
 		! { [[ $base == HEAD ]] && edited; }; then
 		annotate notice "The base $base includes the pushed commit, so the gate compares with $event_base."
+		[[ -z $warning ]] || annotate warning "$warning"
 		base=$event_base
 	elif edited; then
 		annotate warning "The base $base includes the checked-out commit, so only uncommitted changes are compared."

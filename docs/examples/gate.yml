@@ -1,14 +1,19 @@
-# This workflow runs the regression gate on pull requests. Copy it to .github/workflows/, and replace
-# OWNER/xidlab@REF with a GitHub repository that holds xidlab, and one of its tags or commits.
+# This workflow runs the regression gate on pull requests and on the default branch. Copy it to .github/workflows/,
+# and replace OWNER/xidlab@REF with a GitHub repository that holds xidlab, and one of its tags or commits.
 #
 # The job fails if a benchmark is slower or cannot be compared.
 # The table of results is on the summary page of the run.
 name: gate
-on: pull_request
+on:
+  pull_request:
+  push:
+    branches: [main] # your default branch
 permissions:
   contents: read
-concurrency: # a newer push replaces the run of an older one
-  group: gate-${{ github.ref }}
+# A pull request's newer run replaces its older one. Each push to the default branch is measured only by its own run,
+# so that run has its own group: in a shared group, GitHub cancels waiting runs even without cancel-in-progress.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event.pull_request.number || github.run_id }}
   cancel-in-progress: true
 jobs:
   gate:

@@ -109,8 +109,17 @@ func TestActionChoosesTheBase(t *testing.T) {
 			git update-ref refs/$ref HEAD; done; touch log; `
 		onMain = "git checkout -q origin/main; "
 		itself = `^::error .*with itself.*\n$`
+
+		branch    = "GITHUB_REF=refs/heads/work "
+		noMain    = "git update-ref -d refs/remotes/origin/main; "
+		unrelated = `git update-ref refs/remotes/origin/main "$(git -c user.name=x -c user.email=x@example.com \
+			commit-tree -m unrelated old^{tree})"; `
 	)
 	type with = map[string]string
+	pushed := func(before, base string) with {
+		return with{"before": before, "base": base, "repository.default_branch": "main"}
+	}
+	warns := func(cause string) string { return `::warning .*before the push, old\. .*` + cause + `.*\n` }
 	gates := func(base string) string { return `\["gate" "-base=` + base + `" "-pkg=./..."\]` }
 	for _, c := range []struct {
 		event  string
@@ -133,6 +142,22 @@ func TestActionChoosesTheBase(t *testing.T) {
 		{"push", with{"before": "new"}, onMain, 2, itself},
 		{"push", with{"before": "0000000", "repository.default_branch": "main"}, "", 0, "^" + gates("origin/main")},
 		{"push", with{"before": "0000000", "repository.default_branch": "main"}, onMain, 2, itself},
+		{"push", pushed("old", ""), branch, 0, "^" + gates("origin/main")},
+		{"push", pushed("0000000", ""), branch, 0, "^" + gates("origin/main")},
+		{"push", pushed("new", ""), branch, 0, "^" + gates("origin/main")},
+		{"push", pushed("old", ""), "GITHUB_REF=refs/heads/main ", 0, "^" + gates("old")},
+		{"push", pushed("old", ""), "GITHUB_REF=refs/heads/x/main ", 0, "^" + gates("origin/main")},
+		{"push", pushed("old", ""), "GITHUB_REF=refs/tags/new ", 0, "^" + gates("old")},
+		{"push", pushed("old", ""), onMain + branch, 0, "^" + warns("no commit that") + gates("old")},
+		{"push", pushed("0000000", ""), onMain + branch, 2, itself},
+		{"push", pushed("old", ""), noMain + branch, 0, "^" + warns("lacks origin/main.*fetch-depth") + gates("old")},
+		{"push", pushed("old", ""), unrelated + branch, 0, "^" + warns("in common") + gates("old")},
+		{"push", pushed("old", ""), unrelated + "git rev-parse old >.git/shallow; " + branch,
+			0, "^" + warns("merge base.*fetch-depth") + gates("old")},
+		{"push", pushed("old", "old"), branch, 0, "^" + gates("old")},
+		{"push", pushed("old", "old"), noMain + branch, 0, "^" + gates("old")},
+		{"push", pushed("old", "new"), branch, 0, `^::notice .*\n` + gates("origin/main")},
+		{"push", pushed("old", "new"), noMain + branch, 0, `^::notice .*\n` + warns("fetch-depth") + gates("old")},
 		{"schedule", with{"base": "old", "flags": "-base=new"}, "", 2, itself},
 		{"schedule", with{"base": "HEAD"}, "echo >file; ", 0, `^::warning .*uncommitted.*\n` + gates("HEAD")},
 		{"schedule", with{"base": "HEAD"}, "echo >x.go; ", 0, `^::warning .*uncommitted.*\n` + gates("HEAD")},
@@ -141,7 +166,7 @@ func TestActionChoosesTheBase(t *testing.T) {
 	} {
 		command, env := actionStep(t, c.inputs)
 		s := shell{t, t.TempDir(), append(env, "GITHUB_ACTION_PATH="+action, "RUNNER_TEMP="+t.TempDir(),
-			"GITHUB_EVENT_NAME="+c.event, "GITHUB_BASE_REF=", "GOPROXY=off", "CODE=0")}
+			"GITHUB_EVENT_NAME="+c.event, "GITHUB_BASE_REF=", "GITHUB_REF=", "GOPROXY=off", "CODE=0")}
 		s.expect(clone+c.before+command, c.code, c.output)
 	}
 }
