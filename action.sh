@@ -10,9 +10,19 @@ annotate() {
 	echo "::$1 title=xbench gate::${message//[$'\r\n']/ }"
 }
 
-# fail CODE WORDS... ends the step with an error.
+# output NAME VALUE sets an output of the step. The last value counts.
+output() { [[ -z ${GITHUB_OUTPUT:-} ]] || echo "$1=$2" >>"$GITHUB_OUTPUT"; }
+
+# summarize VERDICT WORDS... replaces the text of the output summary. The indent keeps the words from being Markdown.
+summarize() {
+	local message=${*:2}
+	[[ -z $summary ]] || printf '### %s\n\n    %s\n' "$1" "${message//[$'\r\n']/ }" >"$summary"
+}
+
+# fail CODE WORDS... ends the step with an error before the gate has run.
 fail() {
 	annotate error "${@:2}"
+	summarize ERROR "${@:2}"
 	exit "$1"
 }
 
@@ -106,15 +116,29 @@ build() (
 	"$go" build -C "$GITHUB_ACTION_PATH" -buildvcs=false -o "$temp/" ./cmd/xbench
 )
 
+# text_of FILE prints a regular file, but not a link such as /dev/stdout.
+text_of() { [[ ! -f $1 || -L $1 || ! -r $1 ]] || cat -- "$1"; }
+
+# The outputs say ERROR until the gate has a verdict, so they are also right if the step is killed.
+summary=
+output verdict ERROR
+if [[ ${GITHUB_OUTPUT:-} ]]; then
+	summary=$(mktemp -d "$RUNNER_TEMP/xbench-summary.XXXXXX")/summary.md
+	summarize ERROR "The step was cancelled or ended without a verdict. See the job's log."
+	output summary "$summary"
+fi
+
 [[ $GATE_FAIL_ON_INCONCLUSIVE =~ ^(true|false)$ ]] ||
 	fail 2 "The input fail-on-inconclusive is '$GATE_FAIL_ON_INCONCLUSIVE'. Give true or false."
 base=${GATE_BASE:-}
+report=${GITHUB_STEP_SUMMARY:-} # The gate appends its summary to this file.
 args=()
 [[ -z $GATE_PACKAGES ]] || args+=("-pkg=$GATE_PACKAGES")
 while read -r flag; do
 	[[ $flag ]] || continue
 	[[ $flag =~ ^--?[a-z][a-z-]*(=|$) ]] ||
 		fail 2 "The input flags has the line '$flag'. Write one flag on each line, as -name or -name=value."
+	[[ ! $flag =~ ^--?summary= ]] || report=${flag#*=}
 	if [[ $flag =~ ^--?base= ]]; then base=${flag#*=}; else args+=("$flag"); fi
 done <<<"$GATE_FLAGS"
 cd -- "${GATE_DIRECTORY:-.}" 2>/dev/null ||
@@ -126,9 +150,29 @@ temp=$(mktemp -d "$RUNNER_TEMP/xbench.XXXXXX")
 trap 'rm -rf "$temp"' EXIT
 build || fail 4 "xbench did not build. Check that the job has Go 1.20 or later and can download modules (GOPROXY)."
 
+if [[ $summary && -z $report ]]; then
+	report=$temp/summary.md
+	args+=("-summary=$report")
+fi
+earlier=$(text_of "$report")
 code=0
 "$temp/xbench" gate "-base=$base" ${args[@]+"${args[@]}"} || code=$?
+verdicts=([0]=PASS [1]=FAIL [3]=INCONCLUSIVE)
+verdict=${verdicts[code]:-ERROR}
+if [[ $summary ]]; then
+	# Only the text that this run appended is copied, because the rest of the file may be an earlier PASS.
+	text=$(text_of "$report")
+	if [[ $text == "$earlier"* ]]; then text=${text:${#earlier}}; else text=; fi
+	summarize "$verdict" "The gate exited with $code. The job's log has the details."
+	if ((code > 3)); then # The gate can write a PASS and then fail to write another report.
+		printf '\n%s\n' "$text" >>"$summary"
+	elif [[ $text ]]; then
+		printf '%s\n' "$text" >"$summary"
+	fi
+fi
+output verdict "$verdict"
+
 [[ $code == 3 ]] || exit "$code"
 message="INCONCLUSIVE: a regression was not ruled out. Run the job again, or raise -budget in the input flags."
-[[ $GATE_FAIL_ON_INCONCLUSIVE == false ]] || fail 3 "$message"
+[[ $GATE_FAIL_ON_INCONCLUSIVE == false ]] || { annotate error "$message" && exit 3; }
 annotate warning "$message"

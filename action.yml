@@ -16,10 +16,18 @@ inputs:
   fail-on-inconclusive:
     description: If true, an INCONCLUSIVE run fails. If false, it succeeds with a warning.
     default: 'false'
+outputs:
+  verdict:
+    description: PASS, FAIL, INCONCLUSIVE or ERROR. It is also set if the step fails.
+    value: ${{ steps.gate.outputs.verdict }}
+  summary:
+    description: The path of a Markdown file with this run's summary or error. The file lasts until the job ends.
+    value: ${{ steps.gate.outputs.summary }}
 runs:
   using: composite
   steps:
-    - shell: bash
+    - id: gate
+      shell: bash
       env:
         GATE_BASE: ${{ inputs.base }}
         GATE_QUEUE_BASE: ${{ github.event.merge_group.base_sha }}

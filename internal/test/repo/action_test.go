@@ -192,5 +192,6 @@ func actionStep(t *testing.T, inputs map[string]string) (command string, env []s
 	for _, m := range find(`(\w+): \$\{\{ github\.event\.(\S+) }}`) {
 		env = append(env, m[1]+"="+inputs[m[2]])
 	}
-	return find(` run: (.*)`)[0][1], env
+	// The tests may themselves run in a step, whose files they must not write.
+	return find(` run: (.*)`)[0][1], append(env, "GITHUB_OUTPUT=", "GITHUB_STEP_SUMMARY=")
 }
