@@ -19,10 +19,15 @@ type symbol struct {
 	name    string
 	sum     uint64   // of its attributes, bytes and relocations
 	targets []string // of its relocations, in the order of their offsets
+
+	function, wrapper bool
 }
 
 var (
 	attributes = regexp.MustCompile(`^S[A-Z_]+( [a-z]+)* size=\d+( [a-z]+(=\w+)?)*$`)
+
+	// Outside the runtime, only the compiler's wrappers have a function ID. Its value depends on the version of Go.
+	special = regexp.MustCompile(` funcid=0x[^0]`)
 
 	// The compiler numbers these symbols throughout a package, so any change can rename them.
 	numbered = regexp.MustCompile(`(\.\.stmp_|\.\.gobytes\.|\.\.typeAssert\.|\.\.interfaceSwitch\.|` +
@@ -84,7 +89,8 @@ func (p *parser) heading(line []byte) bool {
 	if at < 0 || !attributes.Match(line[at+1:]) {
 		return false
 	}
-	p.symbol = &symbol{name: string(line[:at])}
+	p.symbol = &symbol{name: string(line[:at]), function: bytes.HasPrefix(line[at:], []byte(" STEXT"))}
+	p.symbol.wrapper = special.Match(line[at:])
 	p.listing[p.pkg] = append(p.listing[p.pkg], p.symbol)
 	p.hash.Reset()
 	p.add(line[at:])

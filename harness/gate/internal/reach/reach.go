@@ -43,6 +43,17 @@ func (c *Change) Reaches(function string, uncalled []string) (itself, initializa
 	return !listed || x.differs(roots), x.initialization
 }
 
+// Functions returns the symbols of the changed functions that a benchmark function reaches, the nearest first. If there
+// are none, it returns those that the initialization reaches. Changed data counts for the nearest function that refers
+// to it. The compiler's wrappers are left out.
+func (c *Change) Functions(function string, uncalled []string) []string {
+	x := c.leavingOut(uncalled)
+	if names := x.changed(c.declared(function)); len(names) > 0 {
+		return names
+	}
+	return c.leavingOut(nil).changed(c.leavingOut(nil).roots)
+}
+
 // declared returns the names that a function has in the package's internal and external tests.
 func (c *Change) declared(function string) []string {
 	return []string{qualified(c.pkg, function), qualified(c.pkg+"_test", function)}
@@ -66,6 +77,7 @@ func (c *Change) leavingOut(uncalled []string) *comparison {
 			x.sides[side].link(listing[pkg])
 		}
 	}
+	x.roots = roots
 	x.initialization = x.differs(roots) || len(uncalledRoots) > 0 && c.leavingOut(nil).differs(uncalledRoots)
 	c.without[key] = x
 	return x
@@ -101,6 +113,7 @@ type pair [2]string
 
 type comparison struct {
 	sides          [2]program
+	roots          []string             // the initializers and TestMain
 	equal          map[pair]bool        // they reach no difference
 	partners       [2]map[string]string // the first name that each side's name was paired with
 	initialization bool                 // an initializer or TestMain reaches one
@@ -144,4 +157,45 @@ func (x *comparison) differs(roots []string) bool {
 	}
 	maps.Copy(x.equal, seen)
 	return false
+}
+
+// changed is like differs, but goes on below each difference, and returns the functions that have one.
+func (x *comparison) changed(roots []string) (functions []string) {
+	type step struct {
+		pair
+		owner string // the last function on the path
+	}
+	var todo []step
+	for _, name := range roots {
+		todo = append(todo, step{pair: pair{name, name}})
+	}
+	seen, differs := map[pair]bool{}, map[string]bool{}
+	for ; len(todo) > 0; todo = todo[1:] {
+		p, owner := todo[0].pair, todo[0].owner
+		if seen[p] {
+			continue
+		}
+		seen[p] = true
+		a, b := x.sides[0][p[0]], x.sides[1][p[1]]
+		if slices.ContainsFunc(b, func(s *symbol) bool { return s.function && !s.wrapper }) {
+			owner, functions = p[1], append(functions, p[1])
+		} else if len(b) > 0 && b[0].wrapper {
+			owner = ""
+		}
+		same := slices.EqualFunc(a, b, func(a, b *symbol) bool { return a.sum == b.sum })
+		differs[owner] = differs[owner] || !same
+		for i, s := range b {
+			for k, name := range s.targets {
+				next := step{pair{name, name}, owner}
+				if same {
+					next.pair[0] = a[i].targets[k]
+				}
+				todo = append(todo, next)
+			}
+		}
+	}
+	return slices.DeleteFunc(functions, func(name string) bool {
+		defer delete(differs, name)
+		return !differs[name]
+	})
 }

@@ -85,6 +85,39 @@ func TestReaches(t *testing.T) {
 	}
 }
 
+func TestFunctions(t *testing.T) {
+	const listing = `# m
+m.BenchmarkX STEXT size=1 funcid=0x0
+	rel 1+4 t=R_CALL m.(*T).M+0
+	rel 5+4 t=R_CALL m.Near+0
+m.(*T).M STEXT dupok size=2 funcid=0x17
+	rel 1+4 t=R_CALL m.T.M+0
+m.T.M STEXT size=3 funcid=0x0
+	rel 1+4 t=R_CALL m.Near+0
+m.Near STEXT size=4 funcid=0x0
+	rel 1+4 t=R_PCREL m..stmp_1+0
+m..stmp_1 SRODATA size=5
+m..inittask SNOPTRDATA size=16
+	rel 8+8 t=R_ADDR m.init+0
+m.init STEXT size=6 funcid=0x0
+`
+	for _, c := range []struct{ edits, want string }{
+		{"stmp_1 stmp_2", ""},
+		{"size=2 size=9", ""},
+		{"size=5 size=9", "m.Near"},
+		{"size=6 size=9", "m.init"},
+		{"size=6 size=9 size=3 size=9", "m.T.M"},
+		{"Near Other", "m.BenchmarkX m.Other m.T.M"},
+		{"size=1 size=9 size=2 size=9 size=3 size=9 size=4 size=9 size=5 size=9", "m.BenchmarkX m.Near m.T.M"},
+	} {
+		a, _ := Parse(strings.NewReader(listing))
+		b, _ := Parse(strings.NewReader(strings.NewReplacer(strings.Fields(c.edits)...).Replace(listing)))
+		if got := Compare("m", [2]Listing{a, b}).Functions("BenchmarkX", nil); strings.Join(got, " ") != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
 func TestUnknownLines(t *testing.T) {
 	for _, text := range []string{
 		"m.F STEXT size=1", "# m\n\t0x0000 c3  .", listing + "m.F STEXT bytes=1", listing + "m.go:3: a warning",
