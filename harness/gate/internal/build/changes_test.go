@@ -156,6 +156,88 @@ func TestChangesReachTheirBenchmarks(t *testing.T) {
 	}
 }
 
+// Each benchmark whose name starts with Calls can run T.String or (*T).MarshalJSON. The others cannot.
+func TestMethodsCountOnlyInInterfaces(t *testing.T) {
+	testsize.Compiles(t)
+	const source = `package p
+type T struct{ N *int }
+//go:noinline
+func (T) String() string { return "short" }
+//go:noinline
+func (*T) MarshalJSON() ([]byte, error) { return []byte("1"), nil }
+var table, pointers, byName = make([]T, size), make([]*T, size), map[string]T{}
+var size = 9
+func init() { byName["a"] = table[0] }
+`
+	benchmarks := map[string]string{
+		"Allocates":      `table = make([]T, size); pointers[0] = new(T)`,
+		"Asserts":        `_, ok := held.(T); println(ok)`,
+		"Maps":           `byName["b"] = T{}`,
+		"Prints":         `fmt.Println(table[0].N)`,
+		"CallsDirectly":  `println(table[0].String(), len(first(table[0].MarshalJSON())))`,
+		"CallsInterface": `stringer = table[0]; println(stringer.String())`,
+		"CallsFmt":       `fmt.Println(table[0])`,
+		"CallsField":     `json.Marshal(&struct{ F T }{})`,
+		"CallsElement":   `json.Marshal(table)`,
+		"CallsMapValue":  `json.Marshal(map[int][1]*T{1: {pointers[0]}})`,
+		"CallsReflect":   `reflect.ValueOf(table[0]).Method(0).Call(nil)`,
+		"CallsPointerTo": `reflect.New(reflect.TypeFor[T]()).Method(0).Call(nil)`,
+		"CallsResult":    `fmt.Println(reflect.ValueOf(maker{}).Method(0).Call(nil)[0])`,
+		"CallsGeneric":   `show(table[0])`,
+		"CallsInlined":   `fmt.Println(box(table[0]))`,
+		"CallsGenericT":  `fmt.Println(holder[T]{}.get())`,
+		"CallsEmbedded":  `fmt.Println(outer{})`,
+		"CallsValue":     `text, encode = table[0].String, table[0].MarshalJSON; text(); encode()`,
+		"CallsFinalizer": `runtime.SetFinalizer(new(T), json.Marshaler.MarshalJSON)`,
+		"CallsStatic":    `fmt.Println(static...)`,
+		"CallsClosure":   `later()`,
+	}
+	tests := `package p
+import ("encoding/json"; "fmt"; "reflect"; "runtime"; "testing")
+type outer struct{ T }
+type maker struct{}
+func (maker) Make() (t T) { return }
+type holder[E comparable] struct{ e E }
+//go:noinline
+func (h holder[E]) get() interface{} { return h.e }
+//go:noinline
+func show[E comparable](e E) { fmt.Println(e) }
+func box[E comparable](e E) interface{} { return e }
+func first(b []byte, _ error) []byte { return b }
+var (held interface{}; stringer fmt.Stringer; text func() string; encode func() ([]byte, error))
+var static, later = []interface{}{(*T)(nil)}, func() { fmt.Println(table[0]) }
+`
+	calls, converts := "", ""
+	for _, name := range slices.Sorted(maps.Keys(benchmarks)) {
+		tests += "func Benchmark" + name + "(*testing.B) { " + benchmarks[name] + " }\n"
+		if strings.HasPrefix(name, "Calls") {
+			calls += name
+			if name != "CallsDirectly" && name != "CallsValue" {
+				converts += name
+			}
+		}
+	}
+	cases := []struct{ name, more, old, new, want string }{
+		{"value", "", "short", "other", calls},
+		{"pointer", "", `"1"`, `"2"`, calls},
+		{"added", "", "var size", "func (T) Added() {}\nvar size", converts},
+		{"layout", "", "N *int", "N, M *int", "init"},
+		{"initializer", "func init() { held = table[0] }", "short", "other", "init"},
+		{"main", "func TestMain(m *testing.M) { held = pointers; m.Run() }", "short", "other", "init"},
+	}
+	files, edits := repotest.Files{"repo/go.mod": "module m\ngo 1.24\n"}, repotest.Files{}
+	for _, c := range cases {
+		files["repo/"+c.name+"/p.go"], files["repo/"+c.name+"/p_test.go"] = source, tests+c.more
+		edits["repo/"+c.name+"/p.go"] = strings.Replace(source, c.old, c.new, 1)
+	}
+	reached, notes := compared(t, files, edits)
+	for _, c := range cases {
+		if got := reached["m/"+c.name]; got != c.want {
+			t.Errorf("%s reaches %q, want %q; notes: %q", c.name, got, c.want, notes)
+		}
+	}
+}
+
 func TestChangesBeyondThePackage(t *testing.T) {
 	testsize.Compiles(t)
 	type files = repotest.Files

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
@@ -19,11 +20,21 @@ type symbol struct {
 	name    string
 	sum     uint64   // of its attributes, bytes and relocations
 	targets []string // of its relocations, in the order of their offsets
+	implied []string // it reaches them without holding their addresses, so they do not count in sum
 
 	function, wrapper bool
 }
 
+// A type descriptor becomes two symbols. The one with its own name lacks the methods. The one with this prefix is
+// complete, and stands for the type in an interface.
+const boxed = "boxed "
+
 var (
+	descriptor = regexp.MustCompile(`^type:[^.]`)
+
+	// These markers put no type into an interface. Any other marker of a type or itab counts as R_USEIFACE.
+	harmless = regexp.MustCompile(`^t=R_(USETYPE|USEIFACEMETHOD|KEEP)$`)
+
 	attributes = regexp.MustCompile(`^S[A-Z_]+( [a-z]+)* size=\d+( [a-z]+(=\w+)?)*$`)
 
 	// Outside the runtime, only the compiler's wrappers have a function ID. Its value depends on the version of Go.
@@ -45,6 +56,7 @@ func Parse(r io.Reader) (Listing, error) {
 			return nil, fmt.Errorf("unknown line %.60q", lines.Text())
 		}
 	}
+	p.finish()
 	return p.listing, lines.Err()
 }
 
@@ -54,16 +66,25 @@ type parser struct {
 	symbol  *symbol
 	hash    xxhash.Digest // of symbol so far
 	names   map[string]target
+
+	hex         []byte // of symbol, if it is a descriptor
+	relocations []relocation
 }
 
-// A target is the name of a symbol, with and without the compiler's number.
-type target struct{ name, stable string }
+// A target is the name of a symbol: as it is, without the compiler's number, and in an interface.
+type target struct{ name, stable, boxed string }
+
+type relocation struct {
+	offset           int
+	kind, name, text string
+}
 
 func (p *parser) line(line []byte) (understood bool) {
 	switch {
 	case len(line) == 0:
 		return true
 	case bytes.HasPrefix(line, []byte("# ")):
+		p.finish()
 		p.pkg, p.symbol = string(line[2:]), nil
 		return true
 	case p.pkg == "":
@@ -89,7 +110,8 @@ func (p *parser) heading(line []byte) bool {
 	if at < 0 || !attributes.Match(line[at+1:]) {
 		return false
 	}
-	p.symbol = &symbol{name: string(line[:at]), function: bytes.HasPrefix(line[at:], []byte(" STEXT"))}
+	p.finish()
+	p.symbol = &symbol{name: p.target(line[:at]).boxed, function: bytes.HasPrefix(line[at:], []byte(" STEXT"))}
 	p.symbol.wrapper = special.Match(line[at:])
 	p.listing[p.pkg] = append(p.listing[p.pkg], p.symbol)
 	p.hash.Reset()
@@ -105,7 +127,9 @@ func (p *parser) content(line []byte) bool {
 		return bytes.HasPrefix(after, []byte("("))
 	}
 	hex, _, ok := bytes.Cut(rest, []byte("  "))
-	p.add(hex)
+	if p.add(hex); p.inDescriptor() {
+		p.hex = append(append(p.hex, hex...), ' ')
+	}
 	return ok
 }
 
@@ -119,18 +143,64 @@ func (p *parser) relocation(line []byte) bool {
 	if addend < 0 {
 		return false
 	}
-	if bytes.HasSuffix(fields[1], []byte("+0")) { // it writes no address, and only informs the linker
+	s, to := p.symbol, p.target(fields[3][:addend])
+	offset, size, _ := bytes.Cut(fields[1], []byte("+"))
+	if string(size) == "0" { // it is a marker, which writes no address and only informs the linker
+		if (to.boxed != to.name || strings.HasPrefix(to.name, "go:itab.")) && !harmless.Match(fields[2]) {
+			s.implied = append(s.implied, to.boxed)
+		}
 		return true
 	}
-	to, known := p.names[string(fields[3][:addend])]
+	if s.function {
+		s.targets = append(s.targets, to.name)
+	} else {
+		s.targets = append(s.targets, to.boxed)
+	}
+	text := fmt.Appendf(nil, "\n%s %s %s%s", fields[1], fields[2], to.stable, fields[3][addend:])
+	if p.add(text); !p.inDescriptor() {
+		return true
+	}
+	at, err := strconv.ParseUint(string(offset), 10, 24)
+	p.relocations = append(p.relocations, relocation{int(at), string(fields[2]), to.name, string(text)})
+	return err == nil
+}
+
+func (p *parser) target(name []byte) target {
+	to, known := p.names[string(name)]
 	if !known {
-		to.name = string(fields[3][:addend])
-		to.stable = numbered.ReplaceAllString(to.name, "$1")
+		to.name = string(name)
+		to.stable, to.boxed = numbered.ReplaceAllString(to.name, "$1"), to.name
+		if descriptor.Match(name) {
+			to.boxed = boxed + to.name
+		}
 		p.names[to.name] = to
 	}
-	p.symbol.targets = append(p.symbol.targets, to.name)
-	p.add(fmt.Appendf(nil, "\n%s %s %s%s", fields[1], fields[2], to.stable, fields[3][addend:]))
-	return true
+	return to
+}
+
+func (p *parser) inDescriptor() bool {
+	return p.symbol != nil && strings.HasPrefix(p.symbol.name, boxed)
+}
+
+// finish ends a symbol. For a descriptor, it adds the symbol without the methods. Their table is last, and has only
+// zeros and four relocations for each method: its name, and three of R_METHODOFF. Their counts fill the four bytes
+// after the offset of the import path. Older versions of Go print the kinds as numbers, so nothing is left out there.
+func (p *parser) finish() {
+	if !p.inDescriptor() {
+		return
+	}
+	s, text := &symbol{name: p.symbol.name[len(boxed):]}, []byte(nil)
+	for i, r := range p.relocations {
+		if i+1 < len(p.relocations) && p.relocations[i+1].kind == "t=R_METHODOFF" {
+			break
+		}
+		if r.kind == "t=R_ADDROFF" && strings.HasPrefix(r.name, "type:.importpath.") {
+			copy(p.hex[min(3*(r.offset+4), len(p.hex)):], "00 00 00 00")
+		}
+		s.targets, text = append(s.targets, r.name), append(text, r.text...)
+	}
+	s.sum = xxhash.Sum64(append(bytes.TrimRight(p.hex, "0 "), text...))
+	p.listing[p.pkg], p.hex, p.relocations = append(p.listing[p.pkg], s), nil, nil
 }
 
 // qualified returns the symbol of a package's function. The compiler escapes the dots after the last slash.

@@ -4,9 +4,20 @@
 // BenchmarkWork has a relocation to Work, so it reaches the change. BenchmarkOther has no path to Work.
 //
 // Code can only use an address that a relocation has given to it, or to code that ran before it. So the comparison
-// follows all relocations, whether or not their instructions run. That covers function values, and also interfaces and
-// reflection, because a type descriptor refers to all methods of its type. A benchmark runs alone in its process, so
-// the only earlier code is that of the package initializers and of TestMain.
+// follows all relocations, whether or not their instructions run. That covers function values. A benchmark runs alone
+// in its process, so the only earlier code is that of the package initializers and of TestMain.
+//
+// The exception is a type descriptor's table of methods. Only interfaces and reflection read it, and both start from a
+// value in an interface. So, as in the linker, the table counts only if the type can get into an interface:
+//
+//   - A reached function converts it, which the compiler marks with R_USEIFACE.
+//   - Reached data refers to it, such as an itab, a generic dictionary or a variable.
+//   - The descriptor of such a type refers to it. Reflection can derive elements, fields, pointers and signatures.
+//
+// All its methods count then, because the listings lack the calls of unchanged packages such as fmt. Those packages
+// cannot convert a listed type on their own: they cannot name it, and their generic code is compiled with its user. If
+// an initializer converts a type, it may call the methods or leave the value to any benchmark, so the initialization
+// reaches them. The rest of a descriptor always counts, because allocation, maps and the Go GC read it.
 //
 // Addresses are not compared. A change can still move a variable next to a contended one.
 package reach
@@ -48,10 +59,14 @@ func (c *Change) Reaches(function string, uncalled []string) (itself, initializa
 // to it. The compiler's wrappers are left out.
 func (c *Change) Functions(function string, uncalled []string) []string {
 	x := c.leavingOut(uncalled)
-	if names := x.changed(c.declared(function)); len(names) > 0 {
-		return names
+	names := x.changed(c.declared(function))
+	if len(names) == 0 {
+		names = x.changed(x.roots)
 	}
-	return c.leavingOut(nil).changed(c.leavingOut(nil).roots)
+	if all := c.leavingOut(nil); len(names) == 0 && x.initialization {
+		names = all.changed(all.roots)
+	}
+	return names
 }
 
 // declared returns the names that a function has in the package's internal and external tests.
@@ -100,7 +115,8 @@ type program map[string][]*symbol
 func (p program) link(symbols []*symbol) {
 	for _, s := range symbols {
 		at, found := slices.BinarySearchFunc(p[s.name], s, func(a, b *symbol) int {
-			return cmp.Or(cmp.Compare(a.sum, b.sum), slices.Compare(a.targets, b.targets))
+			return cmp.Or(cmp.Compare(a.sum, b.sum), slices.Compare(a.targets, b.targets),
+				slices.Compare(a.implied, b.implied))
 		})
 		if !found {
 			p[s.name] = slices.Insert(p[s.name], at, s)
@@ -129,7 +145,29 @@ func (x *comparison) oneToOne(p pair) bool {
 	return true
 }
 
-// differs follows the relocations from the roots on both sides in step, and reports whether it finds a difference.
+// follow reports whether both sides define a pair equally, and visits the pairs that it refers to. The relocations of
+// equal definitions are paired in step, and everything else by name.
+func (x *comparison) follow(p pair, visit func(pair)) (same bool) {
+	a, b := x.sides[0][p[0]], x.sides[1][p[1]]
+	same = slices.EqualFunc(a, b, func(a, b *symbol) bool { return a.sum == b.sum }) && (len(a) > 0 || p[0] == p[1])
+	for i, s := range b {
+		for k, name := range s.targets {
+			if same {
+				visit(pair{a[i].targets[k], name})
+			} else {
+				visit(pair{name, name})
+			}
+		}
+	}
+	for _, s := range slices.Concat(b, a) {
+		for _, name := range s.implied {
+			visit(pair{name, name})
+		}
+	}
+	return same
+}
+
+// differs reports whether the roots reach a difference.
 func (x *comparison) differs(roots []string) bool {
 	var todo []pair
 	for _, name := range roots {
@@ -142,17 +180,8 @@ func (x *comparison) differs(roots []string) bool {
 			continue
 		}
 		seen[p] = true
-		a, b := x.sides[0][p[0]], x.sides[1][p[1]]
-		if len(a) != len(b) || len(a) == 0 && p[0] != p[1] || !x.oneToOne(p) {
+		if !x.oneToOne(p) || !x.follow(p, func(next pair) { todo = append(todo, next) }) {
 			return true
-		}
-		for i := range a {
-			if a[i].sum != b[i].sum {
-				return true
-			}
-			for k := range a[i].targets {
-				todo = append(todo, pair{a[i].targets[k], b[i].targets[k]})
-			}
 		}
 	}
 	maps.Copy(x.equal, seen)
@@ -161,41 +190,29 @@ func (x *comparison) differs(roots []string) bool {
 
 // changed is like differs, but goes on below each difference, and returns the functions that have one.
 func (x *comparison) changed(roots []string) (functions []string) {
-	type step struct {
-		pair
-		owner string // the last function on the path
-	}
-	var todo []step
+	var todo []pair
+	owners := map[pair]string{} // the last function on the shortest path
 	for _, name := range roots {
-		todo = append(todo, step{pair: pair{name, name}})
+		todo, owners[pair{name, name}] = append(todo, pair{name, name}), ""
 	}
-	seen, differs := map[pair]bool{}, map[string]bool{}
+	differs := map[string]bool{}
 	for ; len(todo) > 0; todo = todo[1:] {
-		p, owner := todo[0].pair, todo[0].owner
-		if seen[p] {
-			continue
-		}
-		seen[p] = true
-		a, b := x.sides[0][p[0]], x.sides[1][p[1]]
+		p, owner := todo[0], owners[todo[0]]
+		b := x.sides[1][p[1]]
 		if slices.ContainsFunc(b, func(s *symbol) bool { return s.function && !s.wrapper }) {
 			owner, functions = p[1], append(functions, p[1])
 		} else if len(b) > 0 && b[0].wrapper {
 			owner = ""
 		}
-		same := slices.EqualFunc(a, b, func(a, b *symbol) bool { return a.sum == b.sum })
-		differs[owner] = differs[owner] || !same
-		for i, s := range b {
-			for k, name := range s.targets {
-				next := step{pair{name, name}, owner}
-				if same {
-					next.pair[0] = a[i].targets[k]
-				}
-				todo = append(todo, next)
+		same := x.follow(p, func(next pair) {
+			if _, seen := owners[next]; !seen {
+				todo, owners[next] = append(todo, next), owner
 			}
-		}
+		})
+		differs[owner] = differs[owner] || !same
 	}
 	return slices.DeleteFunc(functions, func(name string) bool {
-		defer delete(differs, name)
+		defer delete(differs, name) // a numbered function can be in several pairs
 		return !differs[name]
 	})
 }

@@ -85,6 +85,42 @@ func TestReaches(t *testing.T) {
 	}
 }
 
+func TestMarkersAndMethods(t *testing.T) {
+	const listing = `# m
+m.BenchmarkX STEXT size=1
+	rel 0+0 t=MARKER type:m.T+0
+	rel 1+4 t=R_PCREL type:m.T+0
+type:m.T SRODATA size=32
+	0x0000 08 00 00 00 00 00 00 00 01 00 01 00 10 00 00 00  ................
+	rel 4+4 t=R_ADDROFF type:.importpath.m.+0
+	rel 16+4 t=R_ADDROFF type:.namedata.M.+0
+	rel 24+4 t=METHOD m.T.M+0
+m.T.M STEXT size=2
+`
+	for _, c := range []struct {
+		marker, method, old, new string
+		want                     bool
+	}{
+		{"R_USETYPE", "R_METHODOFF", "size=2", "size=3", false},
+		{"R_USETYPE", "R_METHODOFF", "01 00 01 00", "02 00 02 00", false},
+		{"R_USETYPE", "R_METHODOFF", "0x0000 08", "0x0000 10", true},
+		{"R_USETYPE", "R_METHODOFF", "00 10 00", "00 20 00", true},
+		{"R_USETYPE", "26", "size=2", "size=3", true},
+		{"R_USETYPE", "R_METHODOFF", "R_USETYPE", "R_USEIFACE", false},
+		{"R_USEIFACE", "R_METHODOFF", "size=2", "size=3", true},
+		{"R_USEIFACE", "R_METHODOFF", "01 00 01 00", "02 00 02 00", true},
+		{"R_UNKNOWN", "R_METHODOFF", "size=2", "size=3", true},
+		{"23", "26", "size=2", "size=3", true},
+	} {
+		text := strings.NewReplacer("MARKER", c.marker, "METHOD", c.method).Replace(listing)
+		a, _ := Parse(strings.NewReader(text))
+		b, err := Parse(strings.NewReader(strings.Replace(text, c.old, c.new, 1)))
+		if got, _ := Compare("m", [2]Listing{a, b}).Reaches("BenchmarkX", nil); err != nil || got != c.want {
+			t.Errorf("%+v: got %v, %v", c, got, err)
+		}
+	}
+}
+
 func TestFunctions(t *testing.T) {
 	const listing = `# m
 m.BenchmarkX STEXT size=1 funcid=0x0
