@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"go/version"
 	"maps"
 	"os"
 	"os/exec"
@@ -123,21 +124,35 @@ func (s *Sides) compareHarness(ctx context.Context) {
 	}
 }
 
-var toolchainLine = regexp.MustCompile(`(?m)^\s*toolchain\s+([^\s/]+)`)
+var versionLine = regexp.MustCompile(`(?m)^\s*(go|toolchain)[ \t]+(?:go)?(\d[^\s/]*)`)
 
-// compareToolchains notes a change of the toolchain line, which has no effect on either side.
-func (s *Sides) compareToolchains() {
-	line := func(file string) string {
-		data, _ := os.ReadFile(file) // a missing file has no such line
-		if m := toolchainLine.FindSubmatch(data); m != nil {
-			return string(m[1])
+// requestedGo returns the line of a go.mod or go.work that selects the toolchain, which is the one with the later
+// version.
+func requestedGo(file string) (line, name string) {
+	data, _ := os.ReadFile(file) // a missing file has no such line
+	for _, m := range versionLine.FindAllStringSubmatch(string(data), -1) {
+		if version.Compare("go"+m[2], name) >= 0 {
+			line, name = m[1], "go"+m[2]
 		}
-		return "none"
 	}
+	return line, name
+}
+
+// compareToolchains notes if the sides ask for different toolchains, since both get that of the working tree.
+func (s *Sides) compareToolchains() {
 	a, b := s.Trees[Base].goEnv, s.Trees[Work].goEnv
-	for _, files := range [][2]string{{a.GOMOD, b.GOMOD}, {a.GOWORK, b.GOWORK}} {
-		if was, is := line(files[Base]), line(files[Work]); was != is {
-			s.Note(fmt.Sprintf("the toolchain line changed from %s to %s, which is not measured: both sides are built with %s; run go test -bench with each, and use xbench compare", was, is, b.GOVERSION))
+	for _, files := range [][2]string{{a.GOWORK, b.GOWORK}, {a.GOMOD, b.GOMOD}} {
+		oldLine, was := requestedGo(files[Base])
+		newLine, is := requestedGo(files[Work])
+		what := "the requested Go"
+		if oldLine == newLine {
+			what = "the " + newLine + " line"
+		}
+		if was != is && (oldLine == newLine || oldLine == "toolchain" || newLine == "toolchain") {
+			s.Note(fmt.Sprintf("%s changed from %s to %s, but both sides are built with %s, so the toolchain's change "+
+				"is not measured; run go test -bench with each, and use xbench compare",
+				what, cmp.Or(was, "none"), cmp.Or(is, "none"), b.GOVERSION))
+			return
 		}
 	}
 }

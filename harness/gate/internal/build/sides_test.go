@@ -398,6 +398,40 @@ func TestChangedData(t *testing.T) {
 	}
 }
 
+func TestChangedToolchainGetsOneNote(t *testing.T) {
+	for _, c := range []struct {
+		mod, work [2]string
+		want      string
+	}{
+		{mod: [2]string{"go 1.24.0", "go 1.24.0 // a comment"}},
+		{mod: [2]string{"go 1.24.0", "go 1.24.1"}, want: "the go line changed from go1.24.0 to go1.24.1"},
+		{mod: [2]string{"go 1.23\ntoolchain go1.25.0", "go 1.24\ntoolchain go1.25.0"}},
+		{mod: [2]string{"go 1.23\ntoolchain go1.24.1", "go 1.24.1"}},
+		{mod: [2]string{"go 1.23\ntoolchain go1.24.1", "go 1.24\ntoolchain go1.25.0"},
+			want: "the toolchain line changed from go1.24.1 to go1.25.0"},
+		{mod: [2]string{"go 1.23\ntoolchain go1.24.1", "go 1.25.0"},
+			want: "the requested Go changed from go1.24.1 to go1.25.0"},
+		{mod: [2]string{"go 1.9\ntoolchain default", "go 1.24\ntoolchain default"}, want: "from go1.9 to go1.24"},
+		{work: [2]string{"", "go 1.24"}},
+		{work: [2]string{"", "go 1.24\ntoolchain go1.24.1"}, want: "from none to go1.24.1"},
+		{work: [2]string{"go 1.24", "go 1.25"}, want: "the go line changed from go1.24 to go1.25"},
+		{mod: [2]string{"go 1.23", "go 1.25"}, work: [2]string{"go 1.24", "go 1.25"}, want: "from go1.24 to go1.25"},
+	} {
+		var notes []string
+		s := &Sides{Config: Config{Note: func(text string) { notes = append(notes, text) }}}
+		for side := range s.Trees {
+			dir, tree := t.TempDir(), new(Tree)
+			repotest.Files{"go.mod": c.mod[side], "go.work": c.work[side]}.Write(t, dir)
+			tree.goEnv.GOMOD, tree.goEnv.GOWORK = filepath.Join(dir, "go.mod"), filepath.Join(dir, "go.work")
+			s.Trees[side] = tree
+		}
+		s.compareToolchains()
+		if len(notes) != min(1, len(c.want)) || !strings.Contains(strings.Join(notes, ""), c.want) {
+			t.Errorf("%+v: got %q", c, notes)
+		}
+	}
+}
+
 func TestOldToolchain(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows cannot start the shell script that imitates an old go command")
