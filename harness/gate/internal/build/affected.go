@@ -14,7 +14,8 @@ import (
 	"xidlab/harness/gate/internal/host"
 )
 
-// affected returns the packages of each side's test binary that have changed, or that can refer to such a package.
+// affected returns the packages of each side's test binary that have changed or can start a process, or that can refer
+// to such a package.
 func (s *Sides) affected(p *Pair) (packages [2][]string, err error) {
 	if err := s.sameSettings(p); err != nil {
 		return packages, err
@@ -24,6 +25,9 @@ func (s *Sides) affected(p *Pair) (packages [2][]string, err error) {
 	for side, t := range s.Trees {
 		for _, path := range slices.Sorted(maps.Keys(linked[side])) {
 			pkg, other := linked[side][path], cmp.Or(linked[1-side][path], new(listedPackage))
+			if pkg.facts.startsProcesses {
+				seeds[plain(path)] = true
+			}
 			if pkg.Dir == other.Dir { // in GOROOT, in the module cache, or outside the repository
 				continue
 			}

@@ -238,6 +238,50 @@ var static, later = []interface{}{(*T)(nil)}, func() { fmt.Println(table[0]) }
 	}
 }
 
+func TestAChildProcessReachesAllTests(t *testing.T) {
+	testsize.Compiles(t)
+	const benchmarks = `package p
+import ("fmt"; "net/http"; "net/http/cgi"; "os"; "os/exec"; "testing"; "dep"; "dep/low"; "m/helper")
+var runner interface{}
+var handler http.Handler
+func BenchmarkCGI(*testing.B) { handler = &cgi.Handler{Path: os.Args[0]} }
+func BenchmarkDependency(*testing.B) { dep.Restart() }
+func BenchmarkDirect(*testing.B) { exec.Command(os.Args[0]).Run() }
+func BenchmarkHelper(*testing.B) { helper.Restart() }
+func BenchmarkInterface(*testing.B) { runner = exec.Command(os.Args[0]); runner.(interface{ Run() error }).Run() }
+func BenchmarkLow(*testing.B) { low.Start(os.Args[0], nil, nil) }
+func BenchmarkOrdinary(b *testing.B) { fmt.Println(exec.LookPath(os.Args[0])); b.Run("", nil); dep.Other() }
+`
+	const all = "CGIDependencyDirectHelperInterfaceLow"
+	cases := []struct{ name, server, more, want string }{
+		{"test", "TestServer(*testing.T)", "", all},
+		{"example", "Example()", "", all},
+		{"fuzz", "FuzzServer(*testing.F)", "", all},
+		{"benchmark", "BenchmarkServer(*testing.B)", "", all + "Server"},
+		{"unused", "unused()", "", ""},
+		{"main", "TestServer(*testing.T)", "func TestMain(m *testing.M) { dep.Restart(); m.Run() }", "init"},
+	}
+	const restart = "\nimport (\"os\"; \"os/exec\")\n//go:noinline\nfunc Restart() { exec.Command(os.Args[0]).Run() }\n"
+	files, edits := repotest.Files{
+		"repo/go.mod":       "module m\ngo 1.24\nrequire dep v0.0.0\nreplace dep => ./dep\n",
+		"repo/helper/h.go":  "package helper" + restart,
+		"repo/dep/go.mod":   "module dep\n",
+		"repo/dep/d.go":     "package dep" + restart + "//go:noinline\nfunc Other() {}",
+		"repo/dep/low/l.go": "package low\nimport \"os\"\nvar Start = os.StartProcess",
+	}, repotest.Files{}
+	for _, c := range cases {
+		server := "package p_test\nimport \"testing\"\nvar _ testing.T\nfunc " + c.server + " { println(1) }"
+		files["repo/"+c.name+"/p_test.go"], files["repo/"+c.name+"/x_test.go"] = benchmarks+c.more, server
+		edits["repo/"+c.name+"/x_test.go"] = strings.Replace(server, "(1)", "(2)", 1)
+	}
+	reached, notes := compared(t, files, edits)
+	for _, c := range cases {
+		if got, ok := reached["m/"+c.name]; !ok || got != c.want {
+			t.Errorf("%s reaches %q, want %q; notes: %q", c.name, got, c.want, notes)
+		}
+	}
+}
+
 func TestChangesBeyondThePackage(t *testing.T) {
 	testsize.Compiles(t)
 	type files = repotest.Files

@@ -24,6 +24,8 @@ type sourceFacts struct {
 	shared     string // a module or file that the base takes from outside the repository
 	checksum   uint64 // of its Go files
 	dir        string
+
+	startsProcesses bool // it depends on os/exec, or mentions a function of os or syscall that starts one
 }
 
 // inspectSources looks at everything that the benchmarks link. It decides which packages
@@ -90,11 +92,13 @@ func (t *Tree) sourceFacts(p *listedPackage) (f sourceFacts) {
 		return f
 	}
 	goFiles := slices.Concat(p.GoFiles, p.CgoFiles)
-	f.dir = p.Dir
+	f.dir, f.startsProcesses = p.Dir, slices.Contains(p.Deps, "os/exec")
 	for _, name := range goFiles {
 		source, _ := os.ReadFile(t.source(p.Dir, name)) // the build reports an unreadable file
 		f.readsPaths, f.checksum = f.readsPaths || readsSourcePaths(source), f.checksum+xxhash.Sum64(source)
 		f.linkname = f.linkname || bytes.Contains(source, []byte("//go:linkname"))
+		f.startsProcesses = f.startsProcesses || bytes.Contains(source, []byte("StartProcess")) ||
+			bytes.Contains(source, []byte("ForkExec"))
 	}
 	if _, cached := host.Below(t.goEnv.GOMODCACHE, p.Dir); cached || t.checkout == nil {
 		return f

@@ -29,7 +29,14 @@ type symbol struct {
 // complete, and stands for the type in an interface.
 const boxed = "boxed "
 
+// childProcess names a symbol that implies all tests, examples, fuzz targets and benchmarks.
+const childProcess = "child process"
+
 var (
+	// With these symbols, code outside the standard library starts a process. Some are left over from inlining.
+	starter = regexp.MustCompile(`^(type:\*?)?(os/exec\.(Cmd$|\(\*Cmd\)\.(Start|Run|Output|CombinedOutput))|` +
+		`net/http/cgi\.(\(\*)?Handler|(os|syscall)\.([sS]tartProcess|[fF]orkExec))`)
+
 	descriptor = regexp.MustCompile(`^type:[^.]`)
 
 	// These markers put no type into an interface. Any other marker of a type or itab counts as R_USEIFACE.
@@ -72,7 +79,10 @@ type parser struct {
 }
 
 // A target is the name of a symbol: as it is, without the compiler's number, and in an interface.
-type target struct{ name, stable, boxed string }
+type target struct {
+	name, stable, boxed string
+	starter             bool
+}
 
 type relocation struct {
 	offset           int
@@ -144,6 +154,9 @@ func (p *parser) relocation(line []byte) bool {
 		return false
 	}
 	s, to := p.symbol, p.target(fields[3][:addend])
+	if to.starter {
+		s.implied = append(s.implied, childProcess)
+	}
 	offset, size, _ := bytes.Cut(fields[1], []byte("+"))
 	if string(size) == "0" { // it is a marker, which writes no address and only informs the linker
 		if (to.boxed != to.name || strings.HasPrefix(to.name, "go:itab.")) && !harmless.Match(fields[2]) {
@@ -168,7 +181,7 @@ func (p *parser) relocation(line []byte) bool {
 func (p *parser) target(name []byte) target {
 	to, known := p.names[string(name)]
 	if !known {
-		to.name = string(name)
+		to.name, to.starter = string(name), starter.Match(name)
 		to.stable, to.boxed = numbered.ReplaceAllString(to.name, "$1"), to.name
 		if descriptor.Match(name) {
 			to.boxed = boxed + to.name

@@ -19,6 +19,9 @@
 // an initializer converts a type, it may call the methods or leave the value to any benchmark, so the initialization
 // reaches them. The rest of a descriptor always counts, because allocation, maps and the Go GC read it.
 //
+// Code that can start a process may start its own test binary, with any flags. So it reaches what all tests, examples,
+// fuzz targets and benchmarks reach.
+//
 // Addresses are not compared. A change can still move a variable next to a contended one.
 package reach
 
@@ -37,7 +40,8 @@ type Change struct {
 }
 
 // Compare takes the listings of both sides. They must have each linked package that has changed, or that can refer to
-// such a package. All symbols that they lack count as equal.
+// such a package. Outside the standard library, they must also have each package that can start a process. All symbols
+// that they lack count as equal.
 func Compare(pkg string, sides [2]Listing) *Change {
 	return &Change{pkg: pkg, sides: sides, without: map[string]*comparison{}}
 }
@@ -74,6 +78,18 @@ func (c *Change) declared(function string) []string {
 	return []string{qualified(c.pkg, function), qualified(c.pkg+"_test", function)}
 }
 
+// tests returns the functions that the flags of a test binary can select. The go command also finds them by prefix.
+func (c *Change) tests(p program) (names []string) {
+	prefixes := slices.Concat(c.declared("Test"), c.declared("Example"), c.declared("Fuzz"), c.declared("Benchmark"))
+	for name := range p {
+		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
 func (c *Change) leavingOut(uncalled []string) *comparison {
 	key := strings.Join(uncalled, " ")
 	if x := c.without[key]; x != nil {
@@ -91,6 +107,7 @@ func (c *Change) leavingOut(uncalled []string) *comparison {
 			roots = append(roots, initializers(listing[pkg])...)
 			x.sides[side].link(listing[pkg])
 		}
+		x.sides[side][childProcess] = []*symbol{{implied: c.tests(x.sides[side])}}
 	}
 	x.roots = roots
 	x.initialization = x.differs(roots) || len(uncalledRoots) > 0 && c.leavingOut(nil).differs(uncalledRoots)
