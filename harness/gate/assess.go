@@ -15,6 +15,7 @@ import (
 type finding struct {
 	verdict Verdict
 	reason  string
+	causes  []string // see [Report]
 	status  LongStatus
 	needs   needs
 }
@@ -58,8 +59,9 @@ func (r Rule) assess(b *Subject, tolerance float64, final bool) Report {
 	}
 	out := a.short(b)
 	if !out.Confirming && a.gross(b.First) {
-		out.Verdict = Fail
-		out.Reason = fmt.Sprintf("%s slower, confirmed by all %d samples", format.Percent(out.First.Slowdown), sliceCount*out.First.N)
+		out.Verdict, out.causes = Fail, []string{}
+		out.Reason = fmt.Sprintf("%s slower, confirmed by all %d samples",
+			format.Percent(out.First.Slowdown), sliceCount*out.First.N)
 	}
 	if b.Long.Length > 0 {
 		out.Long = LongReport{Tally: r.Tally(xs), Nanos: long.Nanos, Dropped: long.Dropped}
@@ -108,7 +110,7 @@ func (a assessment) gross(blocks []Block) bool {
 
 // check turns the report on short samples into a finding, given the vote of the long blocks.
 func (a assessment) check(short Report, v vote) finding {
-	f := finding{verdict: short.Verdict, reason: short.Reason}
+	f := finding{verdict: short.Verdict, reason: short.Reason, causes: short.causes}
 	switch {
 	case f.verdict == Undecided:
 		f.needs = needs{first: !short.Confirming, confirmation: short.Confirming}
@@ -135,7 +137,7 @@ func (a assessment) allocations(out *Report) (findings []finding) {
 		}
 		f := finding{verdict: Pass}
 		if e.fails() {
-			f = finding{verdict: Fail, reason: e.String()}
+			f = finding{verdict: Fail, reason: e.String(), causes: []string{}}
 		}
 		if steady, _ := a.count(c, long); b.Long.enabled() && (e.fails() || steady.fails()) {
 			if f = countVote(e, steady, len(long)).settle(f, a.moreLong); f.status == LongDecided {
@@ -163,7 +165,7 @@ func (b *Report) combine(findings []finding) {
 	for _, f := range findings {
 		all, verdicts = all.with(f.needs), append(verdicts, Report{Verdict: f.verdict})
 	}
-	b.Verdict, b.Reason = Overall(verdicts), ""
+	b.Verdict, b.Reason, b.causes = Overall(verdicts), "", []string{}
 	if b.Verdict == Fail || b.Verdict == Error {
 		all.long = noLongBlock
 	}
@@ -174,10 +176,17 @@ func (b *Report) combine(findings []finding) {
 	var reasons []string
 	for _, f := range findings {
 		if f.verdict == b.Verdict && f.reason != "" {
-			reasons = append(reasons, f.reason)
+			reasons, b.causes = append(reasons, f.reason), append(b.causes, causesOf(f.reason, f.causes)...)
 		}
 	}
 	b.Reason = strings.Join(reasons, "; ")
+}
+
+func causesOf(reason string, causes []string) []string {
+	if causes == nil && reason != "" {
+		return []string{reason}
+	}
+	return causes
 }
 
 func (r Rule) identical(b *Subject) Report {

@@ -8,15 +8,23 @@ import (
 	"xidlab/internal/format"
 )
 
-// upperBound returns the smallest slowdown that the test of a PASS rules out, in whole percent. It is
-// infinite if there are too few values.
-func upperBound(xs []float64) float64 {
-	for i, x := range slices.Sorted(slices.Values(xs)) {
-		if Evidence(i+1, len(xs)) >= sufficient {
-			return max(math.Ceil(100*math.Expm1(x)), 0)
-		}
+// interval returns the slowdowns that the test of a PASS rules out, in both directions. That test is valid whenever the
+// run stops. With fewer than leastBlocks values it rules out none, and the result is their range.
+func interval(xs []float64) [2]float64 {
+	xs = slices.Sorted(slices.Values(xs))
+	k := len(xs) / 2
+	for k < len(xs)-1 && Evidence(k+1, len(xs)) < sufficient {
+		k++
 	}
-	return math.Inf(1)
+	return [2]float64{math.Expm1(xs[len(xs)-1-k]), math.Expm1(xs[k])}
+}
+
+// upperBound returns the upper end of the interval in whole percent. It is infinite if there are too few values.
+func upperBound(xs []float64) float64 {
+	if len(xs) < leastBlocks {
+		return math.Inf(1)
+	}
+	return max(math.Ceil(100*interval(xs)[1]), 0)
 }
 
 // noteRuledOut says how much slower the inconclusive benchmarks can be, in each row and for the run.
@@ -35,7 +43,10 @@ func (e *Experiment) noteRuledOut(s *State, reports []Report) {
 		look, _ := e.looked(r.Benchmark)
 		xs := new(Report).clean(blocks[r.Benchmark])
 		if len(xs) == 0 && len(look) > 0 {
-			r.Notes = append(r.Notes, "first look, too brief for a verdict: "+percentOrFactor(e.Rule.Tally(look).Slowdown))
+			note := "first look, too brief for a verdict: " + percentOrFactor(e.Rule.Tally(look).Slowdown)
+			if r.Notes = append(r.Notes, note); e.looksWorse(r.Benchmark, nil) < clearlyWorse {
+				r.minor = append(r.minor, note)
+			}
 		}
 		if len(xs) < leastBlocks {
 			xs = look
@@ -43,7 +54,8 @@ func (e *Experiment) noteRuledOut(s *State, reports []Report) {
 		if bound := upperBound(xs); math.IsInf(bound, 1) || r.Reason == noTime || r.Long.TimeDiffers || e.candidate(r.Benchmark).look.dependent() {
 			unknown = append(unknown, r.Benchmark.String())
 		} else {
-			bounds, r.Notes = append(bounds, bound), append(r.Notes, fmt.Sprintf("not over %.0f %% slower", bound))
+			note := fmt.Sprintf("not over %.0f %% slower", bound)
+			bounds, r.Notes, r.minor = append(bounds, bound), append(r.Notes, note), append(r.minor, note)
 		}
 	}
 	switch n := len(bounds); {

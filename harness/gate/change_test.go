@@ -2,6 +2,8 @@ package gate
 
 import (
 	"errors"
+	"fmt"
+	"io"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -9,6 +11,7 @@ import (
 	"time"
 
 	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/format"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
@@ -45,9 +48,11 @@ func takes(b *testing.B, ns int) { b.ReportMetric(float64(ns), "ns/op"); b.Repor
 ` + body
 }
 
+// printed returns the table with the statistics, the text and the annotations.
 func printed(t *testing.T, r *Result) string {
 	t.Helper()
 	var b strings.Builder
+	b.WriteString(r.table(fullTable, r.ordered(), format.Line).String())
 	if err := errors.Join(r.WriteTable(&b), r.WriteAnnotations(&b)); err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +122,8 @@ func BenchmarkAlloc(b *testing.B) { for range b.N { Grow() }; takes(b, 1000); b.
 		`Limited +PASS .*short samples only: a long one fails on the base .*full\)\n`, `Crash +ERROR .*panic: late`,
 		`Queries +accepted .*FAIL: worse: 1 → 2 q\n`, `Input +PASS .*8 → 4 MB/s; the benchmark's source changed \(p_test.go\)\n`,
 		`Goroutine/sub +PASS .*starts goroutines`, `Database +skipped`, `1 with short samples only`, `both sides read`, `ignores -benchtime=5s`, `-accept All has no effect`,
-		`m.Grow: 6\d.\d+ → 6\d\d B/op \(p.go:4\)`, `::error title=FAIL%3A Alloc,file=p.go,line=4::`, `title=ERROR%3A Crash,file=p_test.go,line=8::`)
+		`m.Grow: 6\d.\d+ → 6\d\d B/op \(p.go:4\)`, `::error title=FAIL%3A Alloc,file=p.go,line=4::`,
+		`title=ERROR%3A Crash,file=p_test.go,line=8::`)
 	if kept, _ := filepath.Glob(filepath.Join(o.Dir, ".git/*/Alloc-*.mem.pprof")); len(kept) != 2 {
 		t.Errorf("profiles %q", kept)
 	}
@@ -194,4 +200,40 @@ func BenchmarkSmall(b *testing.B) { allocate(b, func(int) int { return «0|16» 
 func BenchmarkTiny(b *testing.B) { allocate(b, func(int) int { return «0|2» }) }`)})
 	o.AllocTolerance = 0.01
 	wantOutcomes(t, runGate(t, o), Fail, map[string]string{"Rounded": "PASS", "Small": "FAIL: 9 → 10 allocs/op$", "Tiny": "FAIL: 9 → 10 allocs/op$"})
+}
+
+// The benchmarks report fixed times, so a CPU profile need not show a slowdown.
+func TestEveryFailSaysWhy(t *testing.T) {
+	testsize.Compiles(t)
+	o := change(t, map[string]string{"data": "«a|b»", "p.go": `package p
+var sink []byte
+//go:noinline
+func Grow() { sink = make([]byte, «64|640») }
+//go:noinline
+func Cost() int { return «1|4» }`, "p_test.go": testFile(`
+func BenchmarkBoth(b *testing.B) {
+	for range b.N { Grow() }
+	takes(b, 16*len(sink)); b.ReportMetric(float64(len(sink)), "B/op")
+}
+func BenchmarkTime(b *testing.B) { takes(b, 1000*Cost()) }
+func BenchmarkMetric(b *testing.B) { takes(b, 1000); b.ReportMetric(float64(Cost()), "q") }`)})
+	o.Reach, o.Better = true, map[string]Direction{"q": Lower}
+	e := mustOpen(t, o)
+	s, cfg := mustStart(t, e), e.Config()
+	cfg.Budget = ample
+	finish(t, cfg, s)
+	r := e.Result(s)
+	if err := e.Explain(t.Context(), s, r, ""); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, b := range r.Benchmarks {
+		got = append(got, fmt.Sprint(b.Bench, b.Changed, b.Profile != nil, b.MemoryProfile != nil))
+	}
+	matches(t, strings.Join(got, "\n"), `Both\[m.Grow\] true true`, `Time\[m.Cost\] true false`,
+		`Metric\[m.Cost\] false false`)
+	for _, write := range []func(io.Writer) error{r.WriteTable, r.WriteMarkdown, r.WriteAnnotations} {
+		matches(t, reportText(t, write), `Both is 10.0× slower .*m.Grow, p.go:4`, `m.Grow: .* B/op \(p.go:4\)`,
+			`it reaches changed code in m.Cost`)
+	}
 }

@@ -58,6 +58,13 @@ func (e *Experiment) Result(s *State) *Result {
 // report returns the final report on b, which says if contention was not measured.
 func (e *Experiment) report(b *Subject) Report {
 	r := e.withDependence(e.Rule.final(b, e.AllocTolerance))
+	deciding := b.First
+	if r.Long.TimeDiffers {
+		deciding = b.Long.Blocks
+	}
+	if t, _, _, _ := r.deciding(); t.N > 0 {
+		r.Interval = new(interval(new(Report).clean(deciding)))
+	}
 	contradiction := contradictsIdentity
 	if !e.facts(b.Package).identical {
 		r.Unreached, contradiction = r.Identical, contradictsReach
@@ -69,6 +76,7 @@ func (e *Experiment) report(b *Subject) Report {
 		return r
 	}
 	if concurrent := e.candidate(b.Benchmark).concurrent; concurrent && e.ContentionCPUs == 1 {
+		r.causes = append(causesOf(r.Reason, r.causes), noContention)
 		r.Reason = strings.TrimPrefix(r.Reason+"; "+noContention, "; ")
 	} else if !concurrent && e.facts(b.Package).goroutines[function(b.Bench)].starts {
 		r.Notes = append(r.Notes, goroutinesOnOneCPU)
@@ -96,7 +104,8 @@ func (e *Experiment) noteUnjudged(reports []Report) {
 			format.Plural(unchecked, "benchmark"), time.Duration(unchecked)*clearLead*sliceCount*e.Long))
 	}
 	if len(shown) > 0 {
-		e.note("shown but not judged: " + format.First(slices.Sorted(maps.Keys(shown)), 8) + "; -better UNIT=lower or UNIT=higher judges a metric")
+		e.note("not judged: " + format.First(slices.Sorted(maps.Keys(shown)), 8) +
+			"; -better UNIT=lower or UNIT=higher judges a metric")
 	}
 	for _, unit := range slices.Sorted(maps.Keys(e.Better)) {
 		if !reported[benchout.TidyUnit(unit)] {

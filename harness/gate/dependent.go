@@ -77,7 +77,7 @@ func (e *Experiment) withDependence(r Report) Report {
 		xs, _ := e.looked(r.Benchmark)
 		what = "time " + percentOrFactor(e.Rule.Tally(xs).Slowdown)
 	}
-	r.Verdict = Inconclusive
+	r.Verdict, r.causes = Inconclusive, nil
 	r.Reason = "it passes alone, but is worse after the earlier benchmarks (" + what + "): let it prepare its own data"
 	return r
 }

@@ -14,7 +14,7 @@
 // independent fair coin flips, and the e-value is a martingale. By Ville's inequality it reaches
 // m/alpha with probability at most alpha/m, so any of m benchmarks does so with probability at
 // most alpha, whenever the run stops. This test needs no other assumption. The rate at which real
-// slowdowns are detected depends on the noise; [SelfTest] measures it. A threefold slowdown and a rise
+// slowdowns are detected depends on the noise; [SelfTest] measures it. A gross slowdown and a rise
 // in allocations fail by quicker rules, which assume independent samples. docs/gate.md has their rates.
 //
 // Samples are short, so that a verdict is cheap. [LongSamples] check it in the steady state. They and
@@ -41,16 +41,41 @@
 //     seven blocks. The difference must also exceed -alloc-tolerance. If the budget ends, three blocks are enough for a
 //     count that is constant on each side. Go rounds these counts down, so the gate checks a rise by one against a
 //     memory profile.
-//   - A threefold slowdown in calibration causes a FAIL if every later sample of the working tree takes twice as long
-//     as every sample of the base. That takes three blocks for one benchmark and five for 300, or two if the budget
-//     ends.
+//   - The time causes a FAIL if every sample of the working tree takes over twice as long as every sample of the base.
+//     That takes four blocks for one benchmark and six for 300, or three if the budget ends. A threefold slowdown in
+//     calibration counts as one of them. The rule is the same for short and for long samples.
+//
+// # Large suites
+//
+// The first look runs all benchmarks of a package in one process, as go test does, for a tenth of a sample each. It
+// takes up to seven rounds on each side. If that is too long for a package with unchanged code, the sides take turns in
+// parts. The look then misses a slowdown that one benchmark function causes in a later one. The look alone passes no
+// changed code, because its samples are too short to include periodic work. The budget then goes to these, in order:
+//
+//  1. Benchmarks that look slower, or allocate more.
+//  2. The others, one by one. Cheap ones go first, and those for which the look has ruled out least.
+//  3. Benchmarks that do not reach the change, if they need measuring.
+//  4. Long samples. The first FAIL gets one at once.
+//
+// In a large suite, benchmarks with unchanged code are not traced for concurrency.
+//
+// # Code layout
+//
+// The blocks take turns among [Options.Layouts] random link orders, and as many others confirm a FAIL. From Go 1.25,
+// each function also starts on a cache line. With 1.23 and 1.24, a benchmark that looks slower gets a new order for each
+// block, unless there is only one layout. An older Go has only one order, and a note warns of that.
 //
 // # Unchanged code
 //
 // If the test binaries differ, the gate compiles the changed packages and their importers again, and compares the
 // compiled symbols. It follows every reference from the benchmark function, from TestMain and from the package
 // initializers. So it also finds a changed constant, struct layout or rarely executed branch. A function's
-// sub-benchmarks count together.
+// sub-benchmarks count together. As in the linker, a type's methods count only if reached code can put the type into an
+// interface, or reflection can derive it from such a type. With Go 1.20 they always count.
+//
+// A benchmark that can start a process reaches what all tests, examples and benchmarks of its package reach, because it
+// may start its own binary. The gate does not follow a program that a benchmark builds itself, or a process that is
+// started from C or by a raw system call.
 //
 // The gate measures all benchmarks of a package in these cases:
 //
@@ -73,7 +98,7 @@
 // blocks feed the tests above, without a confirmation, and their majority counts if the budget ends
 // first. Long blocks follow the short ones, FAILs first; a run's first FAIL is checked at once if
 // that takes at most a tenth of the budget. One long block upholds or refutes a FAIL of
-// allocations, even under external load; growth that only long samples show needs seven.
+// allocations, even under external load; growth that only long samples show needs seven. [LongStatus] has the outcomes.
 //
 // # Differences from go test
 //

@@ -61,7 +61,8 @@ func (e *Experiment) lookCost() time.Duration { return 3 * e.lookLength() }
 // ran long after the other, a change in the machine's speed would make hundreds of unchanged benchmarks look worse.
 func (e *Experiment) lookParts(g *group, members []*candidate, total time.Duration) (parts [][]*candidate) {
 	size := len(members)
-	if e.oversized(g, total) && slices.ContainsFunc(members, func(c *candidate) bool { return c.exposure == unaffected }) {
+	unchanged := slices.ContainsFunc(members, func(c *candidate) bool { return c.exposure == unaffected })
+	if unchanged && e.oversized(g, total) {
 		startUp := time.Duration(math.MaxInt64) // of a process; it may take a tenth of a part's time
 		for _, c := range members {
 			startUp = min(startUp, c.sides[B].cost)

@@ -58,7 +58,11 @@ func TestLookAtEqualBinaries(t *testing.T) {
 			t.Errorf("%s: want agreement to be %v", name, c.agree)
 		}
 	}
-	e, b := withLook(same)
+	e, b := withLook(same, sample(90, 1024, "1 q"), same, sample(2000, 1024, "1 q"))
+	if got := e.identicalPair(b); got == nil || got[B] != same {
+		t.Errorf("the figures are not those of the median pair: %v", got)
+	}
+	e, b = withLook(same)
 	if b.sides[A].sample, b.sides[B].sample = same, sample(700, 1024, "1 q"); e.identicalPair(b) != nil {
 		t.Error("without a look, a sevenfold time in the listing passes as identical")
 	}

@@ -11,23 +11,26 @@ import (
 	"xidlab/internal/format"
 )
 
-// WriteMarkdown writes a summary in Markdown. In a large suite, it shows the findings and counts the other rows.
+// WriteMarkdown writes a summary in Markdown. It has the text of [Result.WriteTable], and collapsed statistics.
 func (r *Result) WriteMarkdown(w io.Writer) error { return r.WriteMarkdownWithin(w, math.MaxInt) }
 
-// WriteMarkdownWithin writes a summary of at most that many bytes. It leaves out notes and then the
+// WriteMarkdownWithin writes a summary of at most that many bytes. It leaves out statistics, then notes and then the
 // last rows, and says so. It writes nothing if not even the headline fits.
 func (r *Result) WriteMarkdownWithin(w io.Writer, size int) error {
 	const leastNotes = 50
-	all, wanted := shorten(r.ordered(), largeSuite, r.isFinding)
-	notes := len(r.Notes)
-	if wanted < len(all) { // each new or skipped benchmark has a note too
-		notes = min(notes, leastNotes)
+	const largeSuite = 100 // the statistics of more benchmarks leave out those with unchanged code
+	all := r.ordered()
+	d, lead := r.digest(all), r.lead(all)
+	if len(all) > largeSuite {
+		all = slices.DeleteFunc(all, func(o outcome) bool { return o.Identical })
 	}
-	for rows := wanted; ; {
-		switch text := r.markdown(all, wanted, rows, notes); {
+	for full, rows, notes := len(all), len(d.rows), len(d.remarks)+len(r.Notes); ; {
+		switch text := r.markdown(lead, all, d, full, rows, notes); {
 		case len(text) <= size:
 			_, err := io.WriteString(w, text)
 			return err
+		case full > 0:
+			full /= 2
 		case notes > leastNotes:
 			notes = leastNotes
 		case rows > 0:
@@ -40,32 +43,52 @@ func (r *Result) WriteMarkdownWithin(w io.Writer, size int) error {
 	}
 }
 
-// markdown has the first wanted rows. It drops notes from the middle, where those on single benchmarks are.
-func (r *Result) markdown(all []outcome, wanted, rows, notes int) string {
+// markdown has so many rows of each table. It drops notes from the middle, where those on single benchmarks are.
+func (r *Result) markdown(lead string, all []outcome, d digest, full, rows, notes int) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "### %s\n\n", format.MarkdownText(r.Headline()))
-	if wanted > 0 || len(all) == 0 {
-		fmt.Fprintln(&b, table(all, rows, format.MarkdownText).Markdown())
+	fmt.Fprintf(&b, "### %s\n\n%s\n\n", format.MarkdownText(lead), format.MarkdownText(r.Headline()))
+	if rows > 0 {
+		fmt.Fprintln(&b, r.table(shortTable, d.rows[:rows], format.MarkdownText).Markdown())
 	}
-	if wanted < len(all) {
-		fmt.Fprintf(&b, "%s\n\n", notListed(all[wanted:]))
+	if d.rest != "" {
+		fmt.Fprintf(&b, "%s\n\n", d.rest)
 	}
-	fmt.Fprintf(&b, "%s\n\n", r.explanation())
-	for _, o := range all[:rows] {
-		if lines := o.Profile.lines(); len(lines) > 0 {
-			fmt.Fprintf(&b, "- %s\n", format.MarkdownText(o.profileHeading()))
+	for _, o := range d.rows[:rows] {
+		if heading, lines := o.why(); len(lines) > 0 {
+			fmt.Fprintf(&b, "- %s\n", format.MarkdownText(heading))
 			for _, line := range lines {
 				fmt.Fprintf(&b, "  - %s\n", format.MarkdownText(line))
 			}
 		}
 	}
-	for _, n := range slices.Concat(r.Notes[:notes-notes/2], r.Notes[len(r.Notes)-notes/2:]) {
+	var every []string
+	for _, m := range d.remarks {
+		every = append(every, m.String())
+	}
+	every = append(every, r.Notes...)
+	for _, n := range slices.Concat(every[:notes-notes/2], every[len(every)-notes/2:]) {
 		fmt.Fprintf(&b, "- %s\n", format.MarkdownText(n))
 	}
-	if rows < wanted || notes < len(r.Notes) {
-		fmt.Fprintf(&b, "- To fit its size limit, this summary leaves out %s and %s. The job's log has them.\n",
-			format.Plural(wanted-rows, "row"), format.Plural(len(r.Notes)-notes, "note"))
+	if full < len(all) {
+		fmt.Fprintf(&b, "- To fit its size limit, this summary leaves out the statistics of %s, %s and %s. "+
+			"The job's log has the rows and notes.\n", format.Plural(len(all)-full, "benchmark"),
+			format.Plural(len(d.rows)-rows, "row"), format.Plural(len(every)-notes, "note"))
+	}
+	if full > 0 {
+		fmt.Fprintf(&b, "\n<details><summary>Statistics</summary>\n\n%s\n%s</details>\n",
+			r.table(fullTable, all[:full], format.MarkdownText).Markdown(), r.legend())
 	}
 	fmt.Fprintf(&b, "\nSeed %d, %v.\n", r.Seed, r.Took.Round(time.Second/10))
 	return b.String()
+}
+
+// legend says how to read the statistics, if there are any.
+func (r *Result) legend() string {
+	if !slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.measured() }) {
+		return ""
+	}
+	return fmt.Sprintf(`FAIL needs an e-value (strength of evidence) of %.4g for "slower", a change of at least %s, `+
+		`and a confirming second measurement; PASS needs an e-value of 20 for "not slower by %s". `+
+		"A slowdown of over twofold fails sooner, if every sample shows it.\n\n",
+		r.Rule.perTest(0, r.Long > 0).FailAt(), signed(r.Rule.Threshold), format.Percent(2*r.Rule.Threshold))
 }

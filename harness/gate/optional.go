@@ -22,7 +22,8 @@ func (e *Experiment) noteLeftOut(left []Benchmark) {
 		names = append(names, b.String())
 	}
 	if len(left) > 0 {
-		e.note(fmt.Sprintf("the verdict does not cover %s, which had only a first look: %s; raise -budget, or name "+
-			"their workloads with -workload", format.Plural(len(left), "benchmark"), format.First(names, 3)))
+		e.note(fmt.Sprintf("the verdict does not cover %s, which had only a first look: %s; a slowdown that starts "+
+			"late passes there, so raise -budget, or name their workloads with -workload",
+			format.Plural(len(left), "benchmark"), format.List(names, "and")))
 	}
 }

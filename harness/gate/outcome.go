@@ -2,8 +2,6 @@ package gate
 
 import (
 	"cmp"
-	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -26,6 +24,7 @@ const outcomeAccepted Verdict = "accepted"
 type outcome struct {
 	Report
 	qualifier string // follows an ambiguous name: "x-2" on one CPU prints like "x" on two
+	label     string // its name in a sentence, with the package only if another one has the name too
 }
 
 func (o outcome) name() string { return o.Benchmark.String() + o.qualifier }
@@ -33,10 +32,11 @@ func (o outcome) name() string { return o.Benchmark.String() + o.qualifier }
 // outcomes lists every benchmark once, in run order.
 func (r *Result) outcomes() []outcome {
 	var all []outcome
-	uses := map[string]int{}
+	uses, anywhere := map[string]int{}, map[string]int{}
 	add := func(b Report) {
 		all = append(all, outcome{Report: b})
 		uses[b.ID()]++
+		anywhere[b.Benchmark.String()]++
 	}
 	for _, b := range r.Benchmarks {
 		b.Verdict = cmp.Or(b.Verdict, Inconclusive)
@@ -46,7 +46,7 @@ func (r *Result) outcomes() []outcome {
 		add(b)
 	}
 	for _, b := range r.Unmeasured {
-		add(Report{Benchmark: b, Verdict: outcomeUnmeasured, Reason: "no time was left; a first look shows no slowdown"})
+		add(Report{Benchmark: b, Verdict: outcomeUnmeasured, Reason: "no time was left for more than a first look"})
 	}
 	for _, b := range r.New {
 		reason := "the base does not have it"
@@ -67,6 +67,9 @@ func (r *Result) outcomes() []outcome {
 			o.qualifier = " (" + format.Plural(o.CPUs, "CPU") + ")"
 		} else if o.Verdict == outcomeNew {
 			o.Nanos[B] = r.NewNanos[o.ID()]
+		}
+		if o.label = o.name(); o.Bench == "" || anywhere[o.Benchmark.String()] > uses[o.ID()] {
+			o.label = o.Package + "." + o.label
 		}
 	}
 	return all
@@ -101,10 +104,10 @@ func (b *Report) words() string {
 		parts = append(parts, b.Reason)
 	}
 	if b.Unreached {
-		return "unchanged code, and a few samples agree"
+		return "unchanged code; the times are of one brief sample"
 	}
 	if b.Identical {
-		return "identical binaries, and a few samples agree"
+		return "identical binaries; the times are of one brief sample"
 	}
 	for _, e := range b.Exact {
 		switch {
@@ -138,51 +141,4 @@ func (b *Report) slowdown() float64 {
 	return t.Slowdown
 }
 
-// remarkable reports whether a PASS needs a reviewer's attention.
-func (b *Report) remarkable(threshold float64) bool {
-	moved := func(m Metric) bool {
-		return m.Verdict == Undecided && m.A != nil && (m.B == nil || math.Abs(*m.B-*m.A) > 2*threshold*math.Abs(*m.A))
-	}
-	tolerated := func(e Exact) bool { return e.Tolerated }
-	return !b.Identical && (b.Reason != "" || len(b.Notes) > 0 || slices.ContainsFunc(b.Exact, tolerated) || slices.ContainsFunc(b.Metrics, moved))
-}
-
-// position returns the line that grew most, or else the benchmark's declaration.
-func (b *Report) position() (file string, line int) {
-	if p := b.Profile; p != nil && len(p.Grew) > 0 && p.Grew[0].File != "" {
-		return p.Grew[0].File, p.Grew[0].Line
-	}
-	return b.File, b.Line
-}
-
-func (o outcome) profileHeading() string {
-	return fmt.Sprintf("What grew in %s (%s), estimated from profiles:", o.name(), o.Package)
-}
-
-// lines describes a profile, which may be nil.
-func (p *Profile) lines() (lines []string) {
-	if p == nil {
-		return nil
-	}
-	for _, g := range p.Grew {
-		name := g.Function
-		if g.Was != "" {
-			name += " (was " + g.Was + ")"
-		}
-		line := fmt.Sprintf("%s: %s → %s %s", name, grouped(g.A), grouped(g.B), p.Unit)
-		if g.Callee != "" {
-			line += ", mainly in " + g.Callee
-		}
-		if g.Unchanged {
-			line += "; its own code is unchanged"
-		}
-		if g.File != "" {
-			line += fmt.Sprintf(" (%s:%d)", g.File, g.Line)
-		}
-		lines = append(lines, line)
-	}
-	if len(lines) == 0 {
-		lines = []string{"no function beyond the sampling error; the cost may be spread out, or be time spent waiting"}
-	}
-	return append(lines, format.Command([]string{"go", "tool", "pprof", "-top", "-diff_base", p.Files[A], p.Files[B]}))
-}
+func (b *Report) measured() bool { return b.First.N > 0 }

@@ -67,34 +67,44 @@ func TestEveryOutcomeOnceInEveryFormat(t *testing.T) {
 			t.Errorf("%s:\n%s\nwant:\n%s", what, strings.Join(got, "\n"), strings.Join(want, "\n"))
 		}
 	}
-	for what, write := range map[string]func(io.Writer) error{"table": r.WriteTable, "Markdown": r.WriteMarkdown} {
-		var rows []string
-		for _, row := range regexp.MustCompile(`(?m)^(\| )?[pqr]\..*`).FindAllString(reportText(t, write), -1) {
-			rows = append(rows, strings.Join(strings.Fields(strings.ReplaceAll(row, "|", "")), " "))
-		}
-		equal(what, rows,
-			"p.S/x-2 (2 CPUs) FAIL 7000 5,243,000 ×749 7 0 2.0 3.0 slower",
-			"p.S/x-2 (1 CPU) FAIL 7000 10,500 +50.0 % 7 0 2.0 3.0 slow",
-			"p.Boom ERROR panic",
-			"p.Late INCONCLUSIVE time up",
-			"p.Lock PASS 7000 7000 +0.0 % 7 0 2.0 3.0 contention was not measured",
-			"p.Grow PASS 7000 7000 +0.0 % 7 0 2.0 3.0 8208 → 8216 B/op, within the tolerance",
-			"q.Lock new 42.00 the base does not have it",
-			"r.Lock removed the working tree does not have it",
-			"p.Skip skipped the benchmark is skipped at run time on both sides",
-			"p.Skip-2 skipped the benchmark is skipped at run time on both sides")
+	_, statistics, _ := strings.Cut(reportText(t, r.WriteMarkdown), "<details>")
+	var rows []string
+	for _, row := range regexp.MustCompile(`(?m)^\| [pqr]\..*`).FindAllString(statistics, -1) {
+		rows = append(rows, strings.Join(strings.Fields(strings.ReplaceAll(row, "|", "")), " "))
 	}
+	equal("statistics", rows,
+		"p.S/x-2 (2 CPUs) FAIL 7000 5,243,000 ×749 7 0 2.0 3.0 slower",
+		"p.S/x-2 (1 CPU) FAIL 7000 10,500 +50.0 % 7 0 2.0 3.0 slow",
+		"p.Boom ERROR panic",
+		"p.Late INCONCLUSIVE time up",
+		"p.Lock PASS 7000 7000 +0.0 % 7 0 2.0 3.0 contention was not measured",
+		"p.Grow PASS 7000 7000 +0.0 % 7 0 2.0 3.0 8208 → 8216 B/op, within the tolerance",
+		"q.Lock new 42.00 the base does not have it",
+		"r.Lock removed the working tree does not have it",
+		"p.Skip skipped the benchmark is skipped at run time on both sides",
+		"p.Skip-2 skipped the benchmark is skipped at run time on both sides")
+	equal("text", strings.Split(reportText(t, r.WriteTable), "\n")[:16],
+		"FAIL: S/x-2 (2 CPUs) is 749× slower (7.00 µs → 5.24 ms); 1 more with this verdict", "",
+		"benchmark       verdict               time   change  allocations and metrics",
+		"S/x-2 (2 CPUs)  FAIL     7.00 µs → 5.24 ms     ×749",
+		"S/x-2 (1 CPU)   FAIL        7.00 → 10.5 µs  +50.0 %",
+		"Grow            PASS        7.00 → 7.00 µs   +0.0 %  8208 → 8216 B/op",
+		"Not listed: 1 about as fast.", "",
+		"S/x-2 (2 CPUs) (FAIL): slower", "S/x-2 (1 CPU) (FAIL): slow", "Boom (ERROR): panic",
+		"Late (INCONCLUSIVE): time up", "p.Lock (PASS): contention was not measured",
+		"q.Lock (new): the base does not have it", "r.Lock (removed): the working tree does not have it",
+		"Skip, Skip-2 (skipped): the benchmark is skipped at run time on both sides")
 	equal("annotations", strings.Split(reportText(t, r.WriteAnnotations), "\n"),
-		"::error title=FAIL%3A S/x-2 (2 CPUs)::slower (in p)",
-		"::error title=FAIL%3A S/x-2 (1 CPU)::slow (in p)",
+		"::error title=FAIL%3A S/x-2 (2 CPUs)::S/x-2 (2 CPUs) is 749× slower (7.00 µs → 5.24 ms) (in p)%0Aslower",
+		"::error title=FAIL%3A S/x-2 (1 CPU)::S/x-2 (1 CPU) is 50 %25 slower (7.00 → 10.5 µs) (in p)%0Aslow",
 		"::error title=ERROR%3A Boom::panic (in p)",
+		"::notice title=PASS%3A Grow::Grow measured +0.0 %25 (7.00 → 7.00 µs, 8208 → 8216 B/op) (in p)",
 		"::notice title=INCONCLUSIVE%3A Late::time up (in p)",
-		"::notice title=new%3A Lock::the base does not have it (in q)",
-		"::notice title=removed%3A Lock::the working tree does not have it (in r)",
-		"::notice title=skipped%3A Skip::the benchmark is skipped at run time on both sides (in p)",
-		"::notice title=skipped%3A Skip-2::the benchmark is skipped at run time on both sides (in p)",
-		"::notice title=PASS%3A Lock::contention was not measured (in p)",
-		"::notice title=PASS%3A Grow::8208 → 8216 B/op, within the tolerance (in p)", "")
+		"::notice title=PASS%3A p.Lock::contention was not measured (in p)",
+		"::notice title=new%3A q.Lock::the base does not have it (in q)",
+		"::notice title=removed%3A r.Lock::the working tree does not have it (in r)",
+		"::notice title=skipped%3A Skip and 1 more::Skip, Skip-2 (skipped): "+
+			"the benchmark is skipped at run time on both sides (in p)", "")
 
 	suite := reportSuite(t, r)
 	var cases []string

@@ -28,9 +28,10 @@ const (
 	profileRuns    = 4 // of each side, for a small slowdown: a CPU profile has 100 samples a second
 )
 
-// Explain profiles both sides of the benchmarks whose time or allocations fail in r, worst first,
-// and sets their Report.Profile. It keeps the profiles in dir, or else below .git until the next
-// call. A profile that cannot be taken becomes a note in the report; the only error is that of ctx.
+// Explain sets Report.Changed of the benchmarks that fail in r. It profiles both sides of those whose time or
+// allocations fail, worst first, and sets their Report.Profile and Report.MemoryProfile. It keeps the profiles in dir,
+// or else below .git until the next call. A profile that cannot be taken becomes a note in the report; the only error
+// is that of ctx.
 func (e *Experiment) Explain(ctx context.Context, s *State, r *Result, dir string) error {
 	if dir == "" {
 		dir = e.Work + "-profiles"
@@ -38,21 +39,55 @@ func (e *Experiment) Explain(ctx context.Context, s *State, r *Result, dir strin
 	}
 	var failing []*Report
 	for i := range r.Benchmarks {
-		if b := &r.Benchmarks[i]; b.Verdict == Fail && !b.Accepted && (b.slowdown() >= e.Rule.Threshold || slices.ContainsFunc(b.Exact, Exact.fails)) {
+		if b := &r.Benchmarks[i]; b.Verdict == Fail && !b.Accepted {
 			failing = append(failing, b)
 		}
 	}
+	if err := e.findChanged(ctx, failing); err != nil {
+		return err
+	}
+	failing = slices.DeleteFunc(failing, func(b *Report) bool {
+		return b.slowdown() < e.Rule.Threshold && !slices.ContainsFunc(b.Exact, Exact.fails)
+	})
 	slices.SortStableFunc(failing, func(x, y *Report) int { return cmp.Compare(y.slowdown(), x.slowdown()) })
 	for i, report := range failing {
 		b := s.Subjects[slices.IndexFunc(s.Subjects, func(b *Subject) bool { return b.Benchmark == report.Benchmark })]
-		var err error
-		if i >= alwaysProfiled && e.Left() < b.longCost() {
-			report.Notes = append(report.Notes, "no time for a profile")
-		} else if report.Profile, err = e.profile(ctx, b, e.planProfile(b, report), dir); err != nil {
-			report.Notes = append(report.Notes, "no profile: "+err.Error())
+		for k, plan := range e.planProfiles(b, report) {
+			to := [...]**Profile{&report.Profile, &report.MemoryProfile}[k]
+			var err error
+			if i >= alwaysProfiled && e.Left() < b.longCost() {
+				report.Notes = append(report.Notes, "no time for a profile")
+				break
+			} else if *to, err = e.profile(ctx, b, plan, dir); err != nil {
+				report.Notes = append(report.Notes, "no profile: "+err.Error())
+				break
+			}
 		}
 	}
 	return ctx.Err()
+}
+
+// findChanged sets Report.Changed. It compares the symbols of the packages that markUnreached has left out.
+func (e *Experiment) findChanged(ctx context.Context, failing []*Report) error {
+	var pairs []string
+	for _, b := range failing {
+		if f := e.facts(b.Package); e.Reach && e.Base != "" && !f.identical && f.change == nil {
+			pairs = append(pairs, b.Package)
+		}
+	}
+	changes, err := e.sides.Changes(ctx, slices.Compact(pairs))
+	for _, b := range failing {
+		change := cmp.Or(e.facts(b.Package).change, changes[b.Package])
+		if change == nil {
+			continue
+		}
+		for _, symbol := range change.Functions(function(b.Bench), e.uncalled(b.Benchmark)) {
+			if name := profdiff.ShortName(symbol); !slices.Contains(b.Changed, name) {
+				b.Changed = append(b.Changed, name)
+			}
+		}
+	}
+	return err
 }
 
 // A profilePlan says how to profile both sides of a benchmark.
@@ -63,8 +98,8 @@ type profilePlan struct {
 	iterations, runs int
 }
 
-// planProfile chooses allocations if they fail while the time does not.
-func (e *Experiment) planProfile(b *Subject, r *Report) profilePlan {
+// planProfiles returns a plan for the time, unless only the allocations fail, and one for those if they have grown.
+func (e *Experiment) planProfiles(b *Subject, r *Report) (plans []profilePlan) {
 	p := profilePlan{unit: "ns/op", sampleType: "cpu", kind: "cpu", iterations: b.Iterations, runs: 1}
 	switch {
 	case b.Long.Needless || b.Long.Obstacle != "":
@@ -73,19 +108,28 @@ func (e *Experiment) planProfile(b *Subject, r *Report) profilePlan {
 	default:
 		p.iterations = min(b.Iterations*max(int(sliceCount*cmp.Or(b.Long.Length, time.Second)/max(b.Cost, sliceCount*e.Slice)), 1), mostIterations)
 	}
-	grown := slices.IndexFunc(r.Exact, Exact.fails)
-	if grown < 0 || r.slowdown() >= 2*e.Rule.Threshold {
-		if r.slowdown() < 1 && e.Left() > profileRuns*b.longCost() {
-			p.runs = profileRuns
-		}
-		return p
+	// A gross slowdown fails before the counts are judged, so the samples serve too.
+	compared := slices.Clone(r.Exact)
+	for _, c := range counts {
+		change, _ := c.compare(bySide(b.First), e.AllocTolerance)
+		compared = append(compared, change)
 	}
-	p.unit, p.kind = r.Exact[grown].Unit, "mem"
+	if !slices.ContainsFunc(r.Exact, Exact.fails) || r.slowdown() >= 2*e.Rule.Threshold {
+		if plans = append(plans, p); r.slowdown() < 1 && e.Left() > profileRuns*b.longCost() {
+			plans[0].runs = profileRuns
+		}
+	}
+	grown := slices.IndexFunc(compared, Exact.fails)
+	if grown < 0 {
+		return plans
+	}
+	p.unit, p.kind = compared[grown].Unit, "mem"
 	p.sampleType = map[string]string{"B/op": "alloc_space", "allocs/op": "alloc_objects"}[p.unit]
 	const samples = 100_000
-	allocated := r.Exact[len(r.Exact)-1].B * float64(p.iterations) // B/op comes last
+	most := slices.MaxFunc(compared, func(x, y Exact) int { return cmp.Compare(x.B, y.B) }) // of bytes
+	allocated := most.B * float64(p.iterations)
 	p.args = []string{fmt.Sprint("-test.memprofilerate=", 1+int(allocated/samples))}
-	return p
+	return append(plans, p)
 }
 
 var unsafeInFileName = regexp.MustCompile(`[^\w.=-]+`)

@@ -35,7 +35,7 @@ func BenchmarkReads(b *testing.B) { text, _ := os.ReadFile("README.md"); takes(b
 	testfile.Write(t, filepath.Join(o.Dir, "size"), "bb")
 	matches(t, printed(t, runGate(t, o)), `Fill +PASS .* 7 `)
 	o.ReadsNoFiles = true
-	matches(t, printed(t, runGate(t, o)), `Fill +PASS .*unchanged code`, `No compared benchmark reaches`)
+	matches(t, printed(t, runGate(t, o)), `Fill +PASS .*unchanged code`, `PASS: the code of 1 benchmark is unchanged\n`)
 }
 
 func TestExcuse(t *testing.T) {

@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"bufio"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -27,12 +26,9 @@ func (r *Result) Headline() string {
 			measured++
 		}
 	}
-	against := "itself"
-	if r.Commit != "" {
-		against = format.Line(r.Base)
-		if !strings.HasPrefix(r.Commit, r.Base) {
-			against += fmt.Sprintf(" (%.12s)", r.Commit)
-		}
+	against := format.Line(r.baseName())
+	if r.Commit != "" && !strings.HasPrefix(r.Commit, r.Base) {
+		against += fmt.Sprintf(" (%.12s)", r.Commit)
 	}
 	counts := "no benchmark was compared"
 	if len(r.Benchmarks) > n[Error] {
@@ -55,39 +51,72 @@ func (r *Result) Headline() string {
 	return fmt.Sprintf("%s: against %s, %s", r.Verdict, against, counts)
 }
 
-// table has a row for each of the first outcomes. literal escapes names and reasons for the output format.
-func table(all []outcome, rows int, literal func(string) string) *format.Table {
-	t := &format.Table{Align: "llrrrrrrr-l", Stroke: "-"}
-	if slices.ContainsFunc(all, func(o outcome) bool { return o.Long.N > 0 }) {
-		t.Align = "llrrrrrrrrl"
+func (r *Result) baseName() string {
+	if r.Commit == "" {
+		return "itself"
 	}
-	showPackage := slices.ContainsFunc(all, func(o outcome) bool { return o.Package != all[0].Package || o.Bench == "" })
-	t.Row("benchmark", "verdict", "base ns/op", "ns/op", "change", "blocks", "dropped", "slower", "not slower", "long (blocks)", "")
-	t.Rule()
-	for _, o := range all[:rows] {
+	return r.Base
+}
+
+// The columns of the table for a reviewer, and of the one with the statistics.
+const shortTable, fullTable = "llr--rrl------", "ll-rrr--rrrrrl"
+
+// table has a row for each outcome. literal escapes names and reasons for the output format.
+func (r *Result) table(columns string, rows []outcome, literal func(string) string) *format.Table {
+	t, align := &format.Table{}, []byte(columns)
+	showPackage := slices.ContainsFunc(rows, func(o outcome) bool {
+		return o.Package != rows[0].Package || o.label != o.name()
+	})
+	t.Row("benchmark", "verdict", "time", "base ns/op", "ns/op", "change", "90 % interval", "allocations and metrics",
+		"blocks", "dropped", "slower", "not slower", "long (blocks)", "remarks")
+	used := make([]bool, len(align))
+	for _, o := range rows {
 		name := o.name()
 		if showPackage {
 			name = o.Package + "." + name
 		}
 		tally, nanos, valid, lost := o.deciding()
-		var times [2]string
+		var each [2]string
 		for side, ns := range nanos {
 			if ns > 0 {
-				times[side] = grouped(ns)
+				each[side] = grouped(ns)
 			}
 		}
-		var change, blocks, dropped, forFail, forPass, long string
+		var both, change, within, blocks, dropped, forFail, forPass, long string
 		if tally.N+lost > 0 {
 			blocks, dropped = strconv.Itoa(valid), strconv.Itoa(lost)
 		}
 		if tally.N > 0 {
-			change, forFail, forPass = percentOrFactor(tally.Slowdown), evidence(tally.ForFail), evidence(tally.ForPass)
+			both, change = times(nanos), percentOrFactor(tally.Slowdown)
+			forFail, forPass = evidence(tally.ForFail), evidence(tally.ForPass)
+		}
+		if o.Interval != nil {
+			within = percentOrFactor(o.Interval[0]) + " to " + percentOrFactor(o.Interval[1])
+			if tally.N < leastBlocks {
+				within += fmt.Sprintf(" (range of %d)", tally.N)
+			}
 		}
 		if o.Long.N > 0 {
 			long = fmt.Sprintf("%s (%d)", percentOrFactor(o.Long.Slowdown), o.Long.N)
 		}
-		t.Row(literal(name), string(o.Verdict), times[A], times[B], change, blocks, dropped, forFail, forPass, long, literal(o.words()))
+		var counted []string
+		for _, e := range o.Exact {
+			counted = append(counted, e.String())
+		}
+		counted = append(counted, o.movedMetrics(r.Rule.Threshold)...)
+		cells := []string{literal(name), string(o.Verdict), both, each[A], each[B], change, within,
+			literal(strings.Join(counted, ", ")), blocks, dropped, forFail, forPass, long, literal(o.words())}
+		for i, cell := range cells {
+			used[i] = used[i] || cell != ""
+		}
+		t.Row(cells...)
 	}
+	for i := range align {
+		if !used[i] {
+			align[i] = '-'
+		}
+	}
+	t.Align = string(align)
 	return t
 }
 
@@ -104,16 +133,19 @@ func (b Report) String() string {
 	if b.Long.N > 0 {
 		t, phase = b.Long.Tally, "long samples, "
 	}
-	change := "-"
+	verdict := fmt.Sprintf("%-4s  ", b.Verdict)
+	if b.Verdict == Undecided {
+		verdict = ""
+	} else {
+		t, _, _, _ = b.deciding()
+		phase = ""
+	}
+	line := verdict + name
 	if t.N > 0 {
-		change = percentOrFactor(t.Slowdown)
+		line += ": " + phase + percentOrFactor(t.Slowdown)
 	}
-	line := fmt.Sprintf("%v: %s%d blocks, %s, e-value %s for slower, %s for not slower", name, phase, t.N, change, evidence(t.ForFail), evidence(t.ForPass))
-	if b.Dropped > 0 {
-		line += fmt.Sprintf(", %d dropped", b.Dropped)
-	}
-	if b.Verdict != Undecided {
-		line = fmt.Sprintf("%-4s  %s", b.Verdict, line)
+	if b.Verdict == Undecided && b.Dropped > 0 {
+		line += ", " + format.Plural(b.Dropped, "block") + " dropped because of external load"
 	}
 	return line
 }
@@ -151,46 +183,40 @@ func evidence(e float64) string {
 	return fmt.Sprintf("%.4g", e)
 }
 
-// explanation says how to read the table.
-func (r *Result) explanation() string {
-	if !slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Verdict != Error }) {
-		return "No benchmark was measured on both sides."
-	}
-	if !slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Verdict != Error && !b.Identical }) {
-		if slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Unreached }) {
-			return "No compared benchmark reaches changed code, and a few short samples of each side agree; " +
-				"-measure-identical measures them in full."
-		}
-		return "The binaries are equal, and a few short samples of each side agree; -measure-identical measures them in full."
-	}
-	text := fmt.Sprintf("FAIL needs an e-value (strength of evidence) of %.4g for \"slower\", a change of at least %s, and a confirming second measurement; PASS needs an e-value of 20 for \"not slower by %s\".",
-		r.Rule.perTest(0, r.Long > 0).FailAt(), signed(r.Rule.Threshold), format.Percent(2*r.Rule.Threshold))
-	return text + " A slowdown of over twofold fails sooner, if every sample shows it."
-}
-
-// WriteTable writes the result as a text table. In a large suite, it only counts the rows with unchanged code.
+// WriteTable writes the result as text: the main finding, the changed rows, their causes, and [Result.Headline].
 func (r *Result) WriteTable(w io.Writer) error {
 	var b strings.Builder
-	all, rows := shorten(r.ordered(), largeSuite, func(o outcome) bool { return !o.Identical })
-	if rows > 0 || len(all) == 0 {
-		fmt.Fprintln(&b, table(all, rows, format.Line))
+	all := r.ordered()
+	d := r.digest(all)
+	fmt.Fprintf(&b, "%s\n\n", format.Line(r.lead(all)))
+	if len(d.rows) > 0 {
+		fmt.Fprint(&b, r.table(shortTable, d.rows, format.Line))
 	}
-	if rows < len(all) {
-		fmt.Fprintln(&b, notListed(all[rows:]))
+	if d.rest != "" {
+		fmt.Fprintln(&b, d.rest)
 	}
-	fmt.Fprintln(&b, r.explanation())
-	for _, o := range all {
-		if lines := o.Profile.lines(); len(lines) > 0 {
-			fmt.Fprintln(&b, format.Line(o.profileHeading()))
+	if len(d.rows) > 0 || d.rest != "" {
+		fmt.Fprintln(&b)
+	}
+	for _, o := range d.rows {
+		if heading, lines := o.why(); len(lines) > 0 {
+			fmt.Fprintln(&b, format.Line(heading))
 			for _, line := range lines {
 				fmt.Fprintln(&b, " ", format.Line(line))
 			}
 		}
 	}
+	for _, m := range d.remarks {
+		if m.verdict == Undecided {
+			b.WriteString("note: ")
+		}
+		fmt.Fprintln(&b, format.Line(m.String()))
+	}
 	for _, n := range r.Notes {
 		fmt.Fprintf(&b, "note: %s\n", format.Line(n))
 	}
-	fmt.Fprintf(&b, "seed %d, %v\n%s\n", r.Seed, r.Took.Round(time.Second/10), r.Headline())
+	fmt.Fprintf(&b, "seed %d, %v; -summary FILE and -json have the statistics\n%s\n",
+		r.Seed, r.Took.Round(time.Second/10), r.Headline())
 	_, err := io.WriteString(w, b.String())
 	return err
 }
@@ -200,55 +226,4 @@ func (r *Result) WriteJSON(w io.Writer) error {
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", " ")
 	return enc.Encode(r)
-}
-
-// WriteAnnotations writes GitHub Actions annotations: an error for each FAIL and ERROR, and a
-// notice for every other outcome except a plain PASS (one without a Reason, a note or a
-// changed metric). The worst come first, because GitHub shows only ten of each level. If there would be
-// more notices, only findings get one, and a last notice counts the rest.
-func (r *Result) WriteAnnotations(w io.Writer) error {
-	out := bufio.NewWriter(w)
-	annotate := func(level string, o outcome) {
-		title := format.Printable(fmt.Sprintf("%s: %s", o.Verdict, o.name()))
-		message := format.Printable(fmt.Sprintf("%s (in %s)", o.words(), o.Package))
-		for _, line := range o.Profile.lines() {
-			message += "\n" + format.Printable(line)
-		}
-		properties := "title=" + escape(title, true)
-		if file, line := o.position(); file != "" {
-			properties += fmt.Sprintf(",file=%s,line=%d", escape(format.Printable(file), true), line)
-		}
-		fmt.Fprintf(out, "::%s %s::%s\n", level, properties, escape(message, false))
-	}
-	var notices, passes []outcome
-	for _, o := range r.ordered() {
-		switch {
-		case o.Verdict == Fail || o.Verdict == Error:
-			annotate("error", o)
-		case o.Verdict != Pass:
-			notices = append(notices, o)
-		case o.remarkable(r.Rule.Threshold):
-			passes = append(passes, o)
-		}
-	}
-	notices, shown := shorten(append(notices, passes...), mostNotices, r.isFinding)
-	if len(notices) > mostNotices {
-		shown = min(shown, mostNotices-1)
-	}
-	for _, o := range notices[:shown] {
-		annotate("notice", o)
-	}
-	if shown < len(notices) {
-		fmt.Fprintf(out, "::notice title=xbench gate::%s\n", notListed(notices[shown:]))
-	}
-	return out.Flush()
-}
-
-// escape quotes what would end a command of GitHub Actions, or a property of one.
-func escape(s string, property bool) string {
-	s = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace(s)
-	if property {
-		s = strings.NewReplacer(":", "%3A", ",", "%2C").Replace(s)
-	}
-	return s
 }

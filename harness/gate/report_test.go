@@ -14,7 +14,8 @@ func sample() *Result {
 	bench := func(name string, v Verdict, reason string) Report {
 		return Report{
 			Benchmark: Benchmark{Package: "example.com/p", Bench: "Benchmark" + name, CPUs: 1}, Verdict: v, Reason: reason,
-			First: Tally{N: 7, Slowdown: 0.123, ForFail: 31.875, ForPass: 0.04}, Nanos: [2]float64{12.345, 20000},
+			First: Tally{N: 7, Slowdown: 0.123, ForFail: 31.875, ForPass: 0.04}, Nanos: [2]float64{17810, 20000},
+			Interval: &[2]float64{0.1, 0.15},
 		}
 	}
 	r := &Result{
@@ -25,6 +26,7 @@ func sample() *Result {
 		},
 		New: []Benchmark{{Package: "example.com/p", Bench: "BenchmarkNew", CPUs: 2}}, Notes: []string{"a note"},
 	}
+	r.Benchmarks[0].First.Slowdown, r.Benchmarks[3].First.Slowdown = 0, 0
 	r.Benchmarks[3].Exact = []Exact{{Unit: "allocs/op", A: 2, B: 1, Exact: true, Shrank: true}}
 	return r
 }
@@ -34,21 +36,27 @@ func TestTable(t *testing.T) {
 	if err := sample().WriteTable(&b); err != nil {
 		t.Fatal(err)
 	}
-	lines := strings.Split(b.String(), "\n")
-	for i, want := range []string{"benchmark", "---", "Bad/size=1", "Ugly", "Good", "Less", "New-2"} { // the worst first
-		if !strings.Contains(lines[i], want) {
-			t.Errorf("line %d is %q, want %s", i, lines[i], want)
-		}
-	}
-	for _, want := range []string{"12.35", "+12.3 %", "31.88", "<0.1", "2 → 1 allocs/op", "note: a note", "seed 5", "FAIL: against main (0123456789ab), 2 of 4 benchmarks pass, 1 fail, 1 are inconclusive"} {
-		if !strings.Contains(b.String(), want) {
-			t.Errorf("no %q in\n%s", want, b.String())
-		}
+	want := `FAIL: Bad/size=1 is 12 % slower (17.8 → 20.0 µs)
+
+benchmark   verdict                 time   change       90 % interval
+Bad/size=1  FAIL          17.8 → 20.0 µs  +12.3 %  +10.0 % to +15.0 %
+Ugly        INCONCLUSIVE  17.8 → 20.0 µs  +12.3 %  +10.0 % to +15.0 %
+Not listed: 1 with less allocation, 1 about as fast.
+
+Bad/size=1 (FAIL): 12.3 % slower, confirmed: 100%, surely
+Ugly (INCONCLUSIVE): the time was up
+New-2 (new): the base does not have it
+note: a note
+seed 5, 1.2s; -summary FILE and -json have the statistics
+FAIL: against main (0123456789ab), 2 of 4 benchmarks pass, 1 fail, 1 are inconclusive, 1 new
+`
+	if b.String() != want {
+		t.Errorf("got\n%swant\n%s", b.String(), want)
 	}
 	two := sample()
-	two.Benchmarks[0].Package = "example.com/q"
+	two.Benchmarks[2].Package = "example.com/q"
 	b.Reset()
-	if two.WriteTable(&b); !strings.Contains(b.String(), "example.com/q.Good") {
+	if two.WriteTable(&b); !strings.Contains(b.String(), "example.com/q.Ugly") {
 		t.Errorf("two packages are not told apart in\n%s", b.String())
 	}
 }
@@ -58,10 +66,13 @@ func TestMarkdown(t *testing.T) {
 	if err := sample().WriteMarkdown(&b); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"### FAIL: against main", "| benchmark | verdict |", "| Bad/size=1 | FAIL |", "- a note"} {
-		if !strings.Contains(b.String(), want) {
-			t.Errorf("no %q in\n%s", want, b.String())
-		}
+	open, collapsed, _ := strings.Cut(b.String(), "<details>")
+	matches(t, open, `^### FAIL: Bad/size=1 is 12 % slower .*\n\nFAIL: against main`, `\| Bad/size=1 \| FAIL \| 17.8`,
+		`Not listed: 1 with`, `- Ugly \(INCONCLUSIVE\): the time was up\n`, `- a note\n`)
+	matches(t, collapsed, `\| Less \| PASS .* 7 \| 0 \| 31.88 \| .*<0.1.* 2 → 1 allocs/op`, `e-value`,
+		`</details>\n\nSeed 5, 1.2s.\n$`)
+	if strings.Contains(open, "31.88") || strings.Contains(open, "blocks") {
+		t.Errorf("statistics are not collapsed:\n%s", open)
 	}
 }
 
@@ -70,7 +81,10 @@ func TestAnnotations(t *testing.T) {
 	if err := sample().WriteAnnotations(&b); err != nil {
 		t.Fatal(err)
 	}
-	want := "::error title=FAIL%3A Bad/size=1::12.3 %25 slower, confirmed: 100%25, surely (in example.com/p)\n" +
+	want := "::error title=FAIL%3A Bad/size=1::Bad/size=1 is 12 %25 slower (17.8 → 20.0 µs) (in example.com/p)" +
+		"%0A12.3 %25 slower, confirmed: 100%25, surely\n" +
+		"::notice title=INCONCLUSIVE%3A Ugly::a regression is not ruled out: " +
+		"Ugly measured +12.3 %25 (17.8 → 20.0 µs) (in example.com/p)\n" +
 		"::notice title=INCONCLUSIVE%3A Ugly::the time was up (in example.com/p)\n" +
 		"::notice title=new%3A New-2::the base does not have it (in example.com/p)\n"
 	if b.String() != want {

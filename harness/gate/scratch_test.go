@@ -352,7 +352,7 @@ func BenchmarkParts(b *testing.B) {
 	if err := errors.Join(r.WriteTable(&table), r.WriteJUnit(&junit)); err != nil {
 		t.Fatal(err)
 	}
-	if text := table.String(); !regexp.MustCompile(`Parts/ink +skipped .*the benchmark is skipped at run time on both sides: no ink: it is dry`).MatchString(text) || !strings.Contains(junit.String(), `skipped="3"`) {
+	if text := table.String(); !regexp.MustCompile(`Parts/ink \(skipped\): the benchmark is skipped at run time on both sides: no ink: it is dry`).MatchString(text) || !strings.Contains(junit.String(), `skipped="3"`) {
 		t.Errorf("%s\n%s", text, junit.String())
 	}
 }

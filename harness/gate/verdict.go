@@ -23,7 +23,7 @@ type Report struct {
 
 	Long      LongReport `json:"long,omitzero"`
 	Metrics   []Metric   `json:"metrics,omitempty"`
-	Identical bool       `json:"identical,omitempty"` // it passes because its code is equal and a few samples agree; its figures are of one sample
+	Identical bool       `json:"identical,omitempty"` // its code is equal, so it passes after a first look; its figures are of one sample
 	Unreached bool       `json:"unreached,omitempty"` // it is Identical although the binaries differ; see [Options.Reach]
 	Accepted  bool       `json:"accepted,omitempty"`  // its FAIL or INCONCLUSIVE does not count; see [Options.Accept]
 	Notes     []string   `json:"notes,omitempty"`     // limitations of this comparison
@@ -31,7 +31,17 @@ type Report struct {
 	Line      int        `json:"line,omitempty"`
 	Profile   *Profile   `json:"profile,omitempty"` // see [Experiment.Explain]
 
-	needs needs // while it is Undecided
+	// Interval is the uncertainty of the slowdown on which the verdict rests, as fractions. Each end is a 95 % bound.
+	// With fewer than seven blocks, it is only their range.
+	Interval *[2]float64 `json:"interval,omitempty"`
+	// MemoryProfile is set if Profile is of the time, and allocations grew too.
+	MemoryProfile *Profile `json:"memory_profile,omitempty"`
+	// Changed has the changed functions that a failing benchmark reaches, the nearest first.
+	Changed []string `json:"changed,omitempty"`
+
+	needs  needs    // while it is Undecided
+	causes []string // Reason without its figures, so that benchmarks can share a remark; nil if Reason serves as it is
+	minor  []string // the Notes that only the full table has
 }
 
 // Report evaluates the blocks of b so far. The verdict is Undecided if more blocks could still decide
@@ -47,7 +57,7 @@ func (r Rule) short(b *Subject) Report {
 		out.Verdict = Inconclusive
 	}
 	if out.Verdict == Inconclusive {
-		out.Reason = fmt.Sprintf("still undecided after %d blocks of 4 samples", out.First.N) + r.disturbed(&out, b)
+		r.undecided(&out, b, "still undecided", "the samples vary too much for a verdict: raise -blocks or -threshold")
 	}
 	if out.Verdict != Fail {
 		return out
@@ -57,10 +67,12 @@ func (r Rule) short(b *Subject) Report {
 	switch v := r.Confirm(out.Confirmed); {
 	case v == Fail:
 		out.Reason = fmt.Sprintf("%s slower, confirmed: %s", format.Percent(out.First.Slowdown), format.Percent(out.Confirmed.Slowdown))
+		out.causes = []string{}
 	case v == Pass:
 		out.Verdict, out.Reason = Inconclusive, fmt.Sprintf("%s slower at first, but not when measured again: %s", format.Percent(out.First.Slowdown), signed(out.Confirmed.Slowdown))
 	case v == Inconclusive || len(b.Confirming) >= r.Blocks*(1+mostDropped):
 		out.Reason = fmt.Sprintf("%s slower; %d more blocks of 4 samples neither confirm nor refute the slowdown", format.Percent(out.First.Slowdown), out.Confirmed.N)
+		out.causes = []string{"a second measurement neither confirms nor refutes the slowdown"}
 	default:
 		out.Verdict = Undecided
 	}
@@ -82,25 +94,29 @@ func (r Rule) shortFinal(b *Subject) Report {
 	case out.Verdict != Undecided:
 	case out.Confirming:
 		out.Verdict, out.Reason = Fail, fmt.Sprintf("%s slower; no time was left to confirm it", format.Percent(out.First.Slowdown))
+		out.causes = []string{"no time was left to confirm the slowdown"}
 	default:
 		out.Verdict = Inconclusive
-		out.Reason = fmt.Sprintf("out of time after %d blocks of 4 samples", out.First.N) + r.disturbed(&out, b)
+		r.undecided(&out, b, "out of time", "out of time: raise -budget, or select fewer benchmarks")
 	}
 	return out
 }
 
-// disturbed says why there are so few blocks, if most were dropped. Other work
+// undecided gives an INCONCLUSIVE its reason, which says if most blocks were dropped. Other work
 // disturbs both sides alike: which of them it was is a fair coin, thrown with that of
 // the block. If it nearly always was B, what B does is what disturbs it.
-func (r Rule) disturbed(out *Report, b *Subject) string {
+func (r Rule) undecided(out *Report, b *Subject, state, cause string) {
+	out.Reason, out.causes = fmt.Sprintf("%s after %d blocks of 4 samples", state, out.First.N), []string{cause}
 	if 2*out.Dropped <= len(b.First) {
-		return ""
+		return
 	}
-	text := fmt.Sprintf(", %d affected by external load (%s)", out.Dropped, out.Why)
+	out.Reason += fmt.Sprintf(", %d affected by external load (%s)", out.Dropped, out.Why)
+	out.causes[0] = "external load affected most samples: use a quieter machine, or add -disturbed"
 	if Evidence(out.DroppedB, out.Dropped) >= r.FailAt() {
-		text += fmt.Sprintf(", %d of them while the working tree ran: check whether the benchmark itself causes the load", out.DroppedB)
+		const advice = "while the working tree ran: check whether the benchmark itself causes the load"
+		out.Reason += fmt.Sprintf(", %d of them %s", out.DroppedB, advice)
+		out.causes[0] = "load affected most samples, and nearly always " + advice
 	}
-	return text
 }
 
 // clean returns the x of undisturbed blocks, and notes what it sees.

@@ -55,7 +55,10 @@ func TestGate(t *testing.T) {
 	if code != exit.Failed || !strings.Contains(log, "note: the comparison includes 1 uncommitted change in the working tree") || !strings.Contains(log, "FAIL: against HEAD (") {
 		t.Errorf("exit code %d, log %s", code, log)
 	}
-	for _, want := range []string{`Sum/size=1000 +FAIL`, `Reverse +PASS`, `::error title=FAIL%3A Sum/size=1000,file=work(_test)?\.go,line=\d+::`, `What grew in Sum/size=1000`, `seed \d+`} {
+	for _, want := range []string{
+		`^FAIL: Sum/size=1000 is .* slower .*scratch\.`, `Sum/size=1000 +FAIL`, `1 about as fast`, `seed \d+`,
+		`::error title=FAIL%3A Sum/size=1000,file=work(_test)?\.go,line=\d+::`, `What grew in Sum/size=1000`,
+	} {
 		if !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("no %s in\n%s", want, out)
 		}

@@ -78,7 +78,8 @@ const noVerdictHeading = "### ERROR: the gate ended without a verdict"
 
 var (
 	earlierError   = regexp.MustCompile(`(?m)^` + noVerdictHeading + `\n\n.*\n\n`)
-	earlierSummary = regexp.MustCompile(`(?m)^### [A-Z]+: against (?s:.*?)^Seed \d+, \S+\.\n|` + earlierError.String())
+	earlierSummary = regexp.MustCompile(`(?m)^### (?:[A-Z]+: .*\n\n)?[A-Z]+: against (?s:.*?)^Seed \d+, \S+\.\n|` +
+		earlierError.String())
 )
 
 // removeSections leaves a step summary alone: each step has a new one, so what it holds is current.

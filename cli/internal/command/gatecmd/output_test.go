@@ -27,9 +27,11 @@ func TestStepSummaryFits(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("GITHUB_STEP_SUMMARY", "gate.md")
 	testfile.Write(t, "gate.md", strings.Repeat("\n", stepSummaryLimit-4000))
-	r := &gate.Result{}
+	r := &gate.Result{Verdict: gate.Fail}
 	for i := range 200 {
-		r.Benchmarks = append(r.Benchmarks, gate.Report{Benchmark: gate.Benchmark{Bench: fmt.Sprint("X", i)}, Verdict: gate.Error})
+		b := gate.Report{Verdict: gate.Inconclusive, First: gate.Tally{N: 1}}
+		b.Bench = fmt.Sprint("X", i)
+		r.Benchmarks = append(r.Benchmarks, b)
 		r.Notes = append(r.Notes, "a note")
 	}
 	r.Benchmarks[199].Verdict = gate.Fail

@@ -85,16 +85,6 @@ func (f *gateFlags) gate(ctx context.Context, inv *base.Invocation, o gate.Optio
 	if e.Unchanged {
 		note("the working tree equals the base, %s, so both sides are the same; -base HEAD~1 tests the last commit", e.Commit[:12])
 	}
-	for _, b := range e.New {
-		note("%v is new: there is nothing to compare it with", b)
-	}
-	for _, s := range e.Skipped {
-		if f.pkg == "" && s.Reason != "" {
-			note("%v is skipped at run time on both sides, so it is not compared: %s", s.Benchmark, s.Reason)
-		} else {
-			note("%v is skipped at run time on both sides, so it is not compared", s.Benchmark)
-		}
-	}
 	state := old
 	switch {
 	case old != nil && old.Key == key:

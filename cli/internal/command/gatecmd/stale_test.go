@@ -29,6 +29,10 @@ func TestGateLeavesNoStaleReports(t *testing.T) {
 			t.Errorf("%s: exit code %d, JUnit %v, summary\n%s", flag, code, err, text)
 		}
 	}
+	const own = "### NOTE: mine\n\nText\n"
+	testfile.Write(t, "gate.md", own+"### PASS: against main, as an earlier release wrote it\n\nSeed 1, 2s.\n")
+	xbench("gate", "-unknown", "-summary=gate.md")
+	commandtest.Contains(t, testfile.Read(t, "gate.md"), own+gatecmd.NoVerdictHeading)
 	t.Setenv("GITHUB_STEP_SUMMARY", "gate.md")
 	gatecmd.WriteReports(t, &gate.Result{Verdict: gate.Pass})
 	xbench("gate", "-junit", "gate.md")

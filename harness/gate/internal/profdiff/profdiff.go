@@ -148,7 +148,7 @@ func (s Side) costs(sampleType string, changed map[string]bool) (costs map[site]
 		if i < 0 {
 			i = len(stack) - 1
 		} else if i > 0 {
-			callee = shortName(stack[i-1].Function.Name)
+			callee = ShortName(stack[i-1].Function.Name)
 		}
 		at, value := s.site(stack[i]), float64(sample.Value[column])
 		if costs[at] == nil {
@@ -180,7 +180,7 @@ func (s Side) function(frame profile.Line) *benchsource.Function {
 var closureSuffix = regexp.MustCompile(`(\.(func|gowrap|deferwrap)?\d+|-range\d+)*$`)
 
 func (s Side) site(frame profile.Line) site {
-	name := shortName(frame.Function.Name)
+	name := ShortName(frame.Function.Name)
 	if f := s.function(frame); f != nil {
 		return site{function: f.Key + closureSuffix.FindString(name)}
 	}
@@ -189,7 +189,7 @@ func (s Side) site(frame profile.Line) site {
 
 func (s Side) newCost(frame profile.Line) *cost {
 	return &cost{
-		name: shortName(frame.Function.Name), file: s.Locate(frame.Function.Filename),
+		name: ShortName(frame.Function.Name), file: s.Locate(frame.Function.Filename),
 		byCallee: map[string]float64{}, byLine: map[string]map[int]float64{}, byCaller: map[string]*cost{},
 	}
 }
@@ -203,8 +203,8 @@ func (c *cost) add(callee string, line int, value float64) {
 	c.byLine[callee][line] += value
 }
 
-// shortName removes the import path and the type arguments.
-func shortName(function string) string {
+// ShortName removes the import path and the type arguments.
+func ShortName(function string) string {
 	if from, to := strings.Index(function, "["), strings.LastIndex(function, "]"); 0 <= from && from < to {
 		function = function[:from] + function[to+1:]
 	}

@@ -1,0 +1,118 @@
+package gate
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"xidlab/internal/format"
+)
+
+// lead returns the first line of a report for people: the verdict and the worst finding. It takes ordered outcomes.
+func (r *Result) lead(all []outcome) string {
+	by := map[Verdict][]outcome{}
+	for _, o := range all {
+		by[o.Verdict] = append(by[o.Verdict], o)
+	}
+	var parts []string
+	switch worst := by[r.Verdict]; {
+	case r.Verdict == Pass:
+		parts = r.passed(worst)
+	case len(worst) == 0 && r.Verdict == Error:
+		parts = []string{"every benchmark is skipped at run time"}
+	case len(worst) == 0:
+		parts = []string{"no benchmark was measured in full"}
+	case r.Verdict == Error:
+		cause := []rune(strings.Join(strings.Fields(worst[0].Reason), " "))
+		if len(cause) > longestCause {
+			cause = append(cause[:longestCause], '…')
+		}
+		parts = []string{worst[0].label + " could not be compared: " + string(cause)}
+	default:
+		parts = []string{r.sentence(worst[0])}
+	}
+	if more := len(by[r.Verdict]) - 1; more > 0 && r.Verdict != Pass {
+		parts = append(parts, fmt.Sprintf("%d more with this verdict", more))
+	}
+	if accepted := by[outcomeAccepted]; len(accepted) > 0 {
+		parts = append(parts, "-accept leaves out "+labels(accepted, 3))
+	}
+	if left := by[outcomeUnmeasured]; len(left) > 0 {
+		parts = append(parts, labels(left, 3)+" got only a first look")
+	}
+	return string(r.Verdict) + ": " + strings.Join(parts, "; ")
+}
+
+// longestCause is the most characters of an error in the first line. Its remark has all of them.
+const longestCause = 100
+
+// passed says what a PASS covers.
+func (r *Result) passed(all []outcome) (parts []string) {
+	measured := slices.DeleteFunc(slices.Clone(all), func(o outcome) bool { return o.Identical })
+	if len(measured) > 0 {
+		parts = append(parts, fmt.Sprintf("no slowdown of %s %% or more against %s in %s",
+			format.Significant(200*r.Rule.Threshold, 3), r.baseName(), format.Plural(len(measured), "benchmark")))
+	}
+	if n := len(all) - len(measured); n > 0 {
+		parts = append(parts, "the code of "+format.Plural(n, "benchmark")+" is unchanged")
+	}
+	if len(all) == 0 && len(r.Benchmarks) == 0 {
+		parts = append(parts, "no benchmark was compared")
+	}
+	return parts
+}
+
+// sentence says how a benchmark has changed, and where.
+func (r *Result) sentence(o outcome) string {
+	t, nanos, _, _ := o.deciding()
+	var grown []string
+	for _, e := range o.Exact {
+		if e.Grew {
+			grown = append(grown, e.String())
+		}
+	}
+	moved := o.movedMetrics(r.Rule.Threshold)
+	worse := slices.ContainsFunc(o.Metrics, func(m Metric) bool { return m.Verdict == Fail })
+	allocates := slices.ContainsFunc(o.Exact, Exact.fails)
+	var text string
+	switch {
+	case o.Verdict != Fail && t.N == 0:
+		return "a slowdown of " + o.label + " is not ruled out"
+	case o.Verdict != Fail:
+		figures := slices.Concat([]string{times(nanos)}, grown, moved)
+		text = fmt.Sprintf("%s measured %s (%s)", o.label, percentOrFactor(t.Slowdown), strings.Join(figures, ", "))
+		if o.Verdict == Inconclusive {
+			text = "a regression is not ruled out: " + text
+		}
+		return text
+	case !allocates && !worse, o.slower(r.Rule.Threshold):
+		by := format.Fixed(100*t.Slowdown, 0) + " %"
+		if t.Slowdown >= 0.995 {
+			by = format.Fixed(1+t.Slowdown, 1) + "×"
+		}
+		text = fmt.Sprintf("%s is %s slower (%s)", o.label, by, times(nanos))
+	case allocates:
+		text = fmt.Sprintf("%s allocates more (%s)", o.label, strings.Join(grown, ", "))
+	default:
+		text = fmt.Sprintf("%s is worse (%s)", o.label, strings.Join(moved, ", "))
+	}
+	return text + o.place()
+}
+
+// slower reports whether the blocks show a slowdown beyond chance, or one of over twofold in each block.
+func (b *Report) slower(threshold float64) bool {
+	t, _, _, _ := b.deciding()
+	gross := t.N >= grossBlocks && b.Interval != nil && b.Interval[0] > 1
+	return t.Slowdown >= threshold && t.ForFail >= sufficient || gross
+}
+
+// times writes those of both sides, as in "1.46 → 3.00 µs".
+func times(nanos [2]float64) string {
+	a, from := format.Duration(nanos[A])
+	b, to := format.Duration(nanos[B])
+	before := format.Fixed(a, 2)
+	if from != to {
+		before += " " + from
+	}
+	return before + " → " + format.Fixed(b, 2) + " " + to
+}
