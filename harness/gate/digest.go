@@ -44,13 +44,14 @@ func (r *Result) digest(all []outcome) (d digest) {
 	for _, o := range all {
 		if kind := o.passKind(r.Rule.Threshold); kind != "" {
 			count[kind]++
-		} else if o.measured() || o.Verdict == Fail || len(o.Exact) > 0 {
+		} else if o.measured() || o.Verdict == Fail || slices.ContainsFunc(o.Exact, Exact.fails) {
 			d.rows = append(d.rows, o)
 		}
-		if o.Verdict == outcomeUnmeasured { // the first line and a note of the run name it
-			continue
+		if o.Verdict != outcomeUnmeasured { // the first line and a note of the run name those
+			add(o, o.Verdict, causesOf(o.Reason, o.causes))
 		}
-		add(o, o.Verdict, causesOf(o.Reason, o.causes))
+	}
+	for _, o := range all {
 		add(o, Undecided, o.warnings())
 	}
 	var parts []string

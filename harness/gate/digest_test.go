@@ -129,10 +129,12 @@ func TestTextOfARun(t *testing.T) {
 		"unconfirmed": {1700 * time.Millisecond, []model{slower}, `FAIL: 0 is 30 % slower .*` + next +
 			`0 \(FAIL\): no time was left to confirm the slowdown\nnote: the budget had no room for long.*\nseed`},
 		"one cause": {700 * time.Millisecond, []model{unchanged, unchanged, unchanged},
-			`INCONCLUSIVE: a regression is not ruled out: 0 measured \+0.0 % .*; 2 more with this verdict` + next +
+			`INCONCLUSIVE: a regression of 0 is not ruled out: out of time.*; 2 more with this verdict` + next +
 				`0, 1, 2 \(INCONCLUSIVE\): out of time: raise -budget.*\nnote: no slowdown is ruled out.*\nseed`},
 		"load": {time.Second, []model{busy},
-			`INCONCLUSIVE: a slowdown of 0 is not ruled out\n\n0 \(INCONCLUSIVE\): external load affected most`},
+			`INCONCLUSIVE: a regression of 0 is not ruled out: external load .*\n\n0 \(INCONCLUSIVE\): external load`},
+		"slower so far": {500 * time.Millisecond, []model{slower},
+			`INCONCLUSIVE: a regression is not ruled out: 0 measured \+30.0 % \(1.00 → 1.30 µs\)\n`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			matches(t, reportText(t, concluded(t, c.budget, c.models...).WriteTable), "^"+c.want)

@@ -98,7 +98,7 @@
 // blocks feed the tests above, without a confirmation, and their majority counts if the budget ends
 // first. Long blocks follow the short ones, FAILs first; a run's first FAIL is checked at once if
 // that takes at most a tenth of the budget. One long block upholds or refutes a FAIL of
-// allocations, even under external load; growth that only long samples show needs seven. [LongStatus] has the outcomes.
+// allocations, even under external load; growth that only long samples show needs seven.
 //
 // # Differences from go test
 //

@@ -23,11 +23,10 @@ func (r *Result) lead(all []outcome) string {
 	case len(worst) == 0:
 		parts = []string{"no benchmark was measured in full"}
 	case r.Verdict == Error:
-		cause := []rune(strings.Join(strings.Fields(worst[0].Reason), " "))
-		if len(cause) > longestCause {
-			cause = append(cause[:longestCause], '…')
-		}
-		parts = []string{worst[0].label + " could not be compared: " + string(cause)}
+		parts = []string{worst[0].label + " could not be compared: " + worst[0].briefCause()}
+	case r.Verdict == Inconclusive && (worst[0].Interval == nil || worst[0].Interval[1] < 2*r.Rule.Threshold):
+		// Its times do not show why it is undecided.
+		parts = []string{"a regression of " + worst[0].label + " is not ruled out: " + worst[0].briefCause()}
 	default:
 		parts = []string{r.sentence(worst[0])}
 	}
@@ -43,8 +42,16 @@ func (r *Result) lead(all []outcome) string {
 	return string(r.Verdict) + ": " + strings.Join(parts, "; ")
 }
 
-// longestCause is the most characters of an error in the first line. Its remark has all of them.
+// longestCause is the most characters of a cause in the first line. Its remark has all of them.
 const longestCause = 100
+
+func (b *Report) briefCause() string {
+	cause := []rune(strings.Join(strings.Fields(strings.Join(causesOf(b.Reason, b.causes), "; ")), " "))
+	if len(cause) > longestCause {
+		cause = append(cause[:longestCause], '…')
+	}
+	return string(cause)
+}
 
 // passed says what a PASS covers.
 func (r *Result) passed(all []outcome) (parts []string) {
@@ -77,7 +84,7 @@ func (r *Result) sentence(o outcome) string {
 	var text string
 	switch {
 	case o.Verdict != Fail && t.N == 0:
-		return "a slowdown of " + o.label + " is not ruled out"
+		return fmt.Sprintf("%s has no valid time (%s)", o.label, strings.Join(slices.Concat(grown, moved), ", "))
 	case o.Verdict != Fail:
 		figures := slices.Concat([]string{times(nanos)}, grown, moved)
 		text = fmt.Sprintf("%s measured %s (%s)", o.label, percentOrFactor(t.Slowdown), strings.Join(figures, ", "))

@@ -101,7 +101,11 @@ func (r *Result) table(columns string, rows []outcome, literal func(string) stri
 		}
 		var counted []string
 		for _, e := range o.Exact {
-			counted = append(counted, e.String())
+			if e.A == e.B {
+				counted = append(counted, plain(e.A)+" "+e.Unit)
+			} else {
+				counted = append(counted, e.String())
+			}
 		}
 		counted = append(counted, o.movedMetrics(r.Rule.Threshold)...)
 		cells := []string{literal(name), string(o.Verdict), both, each[A], each[B], change, within,
@@ -204,6 +208,7 @@ func (r *Result) WriteTable(w io.Writer) error {
 			for _, line := range lines {
 				fmt.Fprintln(&b, " ", format.Line(line))
 			}
+			fmt.Fprintln(&b)
 		}
 	}
 	for _, m := range d.remarks {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -107,7 +108,7 @@ func (v Variant) start(b *testing.B, l workload.Load, workers int) workload.Run 
 	}
 	load, err := l.Start(m, workers, 1)
 	if errors.Is(err, workload.ErrUnsupported) {
-		b.Skip(err)
+		b.Skip(strings.TrimPrefix(err.Error(), "workload "+l.Name()+": ")) // so that workloads can share a remark
 	}
 	if err != nil {
 		b.Fatal(err)
