@@ -39,7 +39,15 @@ func (r *Result) WriteAnnotations(w io.Writer) error {
 	})
 	d := r.digest(others)
 	for _, o := range d.rows {
-		rows = append(rows, annotation([]outcome{o}, r.sentence(o)))
+		var own []string
+		d.remarks = slices.DeleteFunc(d.remarks, func(m *remark) bool {
+			alone := len(m.of) == 1 && m.of[0].Benchmark == o.Benchmark
+			if alone {
+				own = append(own, m.text)
+			}
+			return alone
+		})
+		rows = append(rows, annotation([]outcome{o}, r.sentence(o), own...))
 	}
 	if left := slices.DeleteFunc(others, func(o outcome) bool { return o.Verdict != outcomeUnmeasured }); len(left) > 0 {
 		d.remarks = append(d.remarks, &remark{outcomeUnmeasured, left[0].Reason, left})

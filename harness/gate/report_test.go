@@ -84,8 +84,7 @@ func TestAnnotations(t *testing.T) {
 	want := "::error title=FAIL%3A Bad/size=1::Bad/size=1 is 12 %25 slower (17.8 → 20.0 µs) (in example.com/p)" +
 		"%0A12.3 %25 slower, confirmed: 100%25, surely\n" +
 		"::notice title=INCONCLUSIVE%3A Ugly::a regression is not ruled out: " +
-		"Ugly measured +12.3 %25 (17.8 → 20.0 µs) (in example.com/p)\n" +
-		"::notice title=INCONCLUSIVE%3A Ugly::the time was up (in example.com/p)\n" +
+		"Ugly measured +12.3 %25 (17.8 → 20.0 µs) (in example.com/p)%0Athe time was up\n" +
 		"::notice title=new%3A New-2::the base does not have it (in example.com/p)\n"
 	if b.String() != want {
 		t.Errorf("got\n%swant\n%s", b.String(), want)
