@@ -71,7 +71,8 @@
 // compiled symbols. It follows every reference from the benchmark function, from TestMain and from the package
 // initializers. So it also finds a changed constant, struct layout or rarely executed branch. A function's
 // sub-benchmarks count together. As in the linker, a type's methods count only if reached code can put the type into an
-// interface, or reflection can derive it from such a type. With Go 1.20 they always count.
+// interface, or reflection can derive it from such a type. They always count with Go 1.20, or if a linked package
+// finds types by their names, as reflect2 does.
 //
 // A benchmark that can start a process reaches what all tests, examples and benchmarks of its package reach, because it
 // may start its own binary. The gate does not follow a program that a benchmark builds itself, or a process that is

@@ -51,6 +51,9 @@ func (s *Sides) Changes(ctx context.Context, pairs []string) (map[string]*reach.
 		}
 		for pair := range batch {
 			changes[pair] = reach.Compare(pair, [2]reach.Listing{listings[Base][pair], listings[Work][pair]})
+			for _, pkg := range s.Trees[Work].linkedInto(pair) {
+				changes[pair].AllMethods = changes[pair].AllMethods || pkg.facts.listsTypes
+			}
 		}
 	}
 	return changes, nil

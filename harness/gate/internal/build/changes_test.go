@@ -193,7 +193,7 @@ func init() { byName["a"] = table[0] }
 		"CallsClosure":   `later()`,
 	}
 	tests := `package p
-import ("encoding/json"; "fmt"; "reflect"; "runtime"; "testing")
+import ("encoding/json"; "fmt"; "reflect"; "runtime"; "testing"; _ "unsafe")
 type outer struct{ T }
 type maker struct{}
 func (maker) Make() (t T) { return }
@@ -221,6 +221,7 @@ var static, later = []interface{}{(*T)(nil)}, func() { fmt.Println(table[0]) }
 		{"value", "", "short", "other", calls},
 		{"pointer", "", `"1"`, `"2"`, calls},
 		{"added", "", "var size", "func (T) Added() {}\nvar size", converts},
+		{"byname", "//go:linkname types reflect.typelinks\nfunc types()", "short", "other", "init"},
 		{"layout", "", "N *int", "N, M *int", "init"},
 		{"initializer", "func init() { held = table[0] }", "short", "other", "init"},
 		{"main", "func TestMain(m *testing.M) { held = pointers; m.Run() }", "short", "other", "init"},

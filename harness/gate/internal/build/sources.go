@@ -26,6 +26,7 @@ type sourceFacts struct {
 	dir        string
 
 	startsProcesses bool // it depends on os/exec, or mentions a function of os or syscall that starts one
+	listsTypes      bool // it mentions a function of the runtime that finds types by name
 }
 
 // inspectSources looks at everything that the benchmarks link. It decides which packages
@@ -99,6 +100,8 @@ func (t *Tree) sourceFacts(p *listedPackage) (f sourceFacts) {
 		f.linkname = f.linkname || bytes.Contains(source, []byte("//go:linkname"))
 		f.startsProcesses = f.startsProcesses || bytes.Contains(source, []byte("StartProcess")) ||
 			bytes.Contains(source, []byte("ForkExec"))
+		f.listsTypes = f.listsTypes || bytes.Contains(source, []byte(".typelinks")) ||
+			bytes.Contains(source, []byte(".typesByString"))
 	}
 	if _, cached := host.Below(t.goEnv.GOMODCACHE, p.Dir); cached || t.checkout == nil {
 		return f

@@ -17,7 +17,8 @@
 // All its methods count then, because the listings lack the calls of unchanged packages such as fmt. Those packages
 // cannot convert a listed type on their own: they cannot name it, and their generic code is compiled with its user. If
 // an initializer converts a type, it may call the methods or leave the value to any benchmark, so the initialization
-// reaches them. The rest of a descriptor always counts, because allocation, maps and the Go GC read it.
+// reaches them. The rest of a descriptor always counts, because allocation, maps and the Go GC read it. A package that
+// reads the runtime's list of types can convert any of them, so the caller must set [Change.AllMethods] for it.
 //
 // Code that can start a process may start its own test binary, with any flags. So it reaches what all tests, examples,
 // fuzz targets and benchmarks reach.
@@ -34,6 +35,8 @@ import (
 
 // A Change is the difference between two test binaries of a package.
 type Change struct {
+	AllMethods bool // the methods of every reached type count; set it before the first query
+
 	pkg     string
 	sides   [2]Listing
 	without map[string]*comparison // by the packages that are left out
@@ -106,6 +109,11 @@ func (c *Change) leavingOut(uncalled []string) *comparison {
 			}
 			roots = append(roots, initializers(listing[pkg])...)
 			x.sides[side].link(listing[pkg])
+		}
+		for name, complete := range x.sides[side] {
+			if plain, ok := strings.CutPrefix(name, boxed); ok && c.AllMethods {
+				x.sides[side][plain] = complete
+			}
 		}
 		x.sides[side][childProcess] = []*symbol{{implied: c.tests(x.sides[side])}}
 	}

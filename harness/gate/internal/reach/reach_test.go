@@ -165,3 +165,17 @@ func TestUnknownLines(t *testing.T) {
 		}
 	}
 }
+
+// A large listing names the same targets many times. Only the first time may cost a name and its patterns.
+func TestRepeatedTargetsCostLittle(t *testing.T) {
+	const repeats, most = 1000, 8
+	text := "# m\nm.F STEXT size=1\n" + strings.Repeat("\trel 1+4 t=R_PCREL type:m.T+0\n", repeats)
+	each := testing.AllocsPerRun(1, func() {
+		if _, err := Parse(strings.NewReader(text)); err != nil {
+			t.Fatal(err)
+		}
+	}) / repeats
+	if t.Log(each); each > most {
+		t.Errorf("%.1f allocations for each relocation", each)
+	}
+}
