@@ -138,6 +138,7 @@ while read -r flag; do
 	[[ $flag ]] || continue
 	[[ $flag =~ ^--?[a-z][a-z-]*(=|$) ]] ||
 		fail 2 "The input flags has the line '$flag'. Write one flag on each line, as -name or -name=value."
+	[[ ! $flag =~ ^--?h(elp)?(=|$) ]] || fail 2 "The input flags has '$flag', so nothing would be measured. Remove it."
 	[[ ! $flag =~ ^--?summary= ]] || report=${flag#*=}
 	if [[ $flag =~ ^--?base= ]]; then base=${flag#*=}; else args+=("$flag"); fi
 done <<<"$GATE_FLAGS"
@@ -162,7 +163,11 @@ verdict=${verdicts[code]:-ERROR}
 if [[ $summary ]]; then
 	# Only the text that this run appended is copied, because the rest of the file may be an earlier PASS.
 	text=$(text_of "$report")
-	if [[ $text == "$earlier"* ]]; then text=${text:${#earlier}}; else text=; fi
+	if [[ $text == "$earlier"* ]]; then
+		text=${text:${#earlier}}
+	else # The gate has removed an earlier section of its own, and its new one has the last heading.
+		text=$(awk '/^### / { s = ""; on = 1 } on { s = s $0 "\n" } END { printf "%s", s }' <<<"$text")
+	fi
 	summarize "$verdict" "The gate exited with $code. The job's log has the details."
 	if ((code > 3)); then # The gate can write a PASS and then fail to write another report.
 		printf '\n%s\n' "$text" >>"$summary"

@@ -60,6 +60,11 @@ func TestActionOutputs(t *testing.T) {
 			0, "PASS", report, untouched, added},
 		{"own summary rewritten", with{"flags": "-summary=own"}, "CODE=1 DURING='echo older PASS >own'",
 			1, "FAIL", `^### FAIL\n\n.*\n$`, untouched, "older PASS\nreport\n"},
+		{"own summary shortened", with{"flags": "-summary=own"}, `DURING='printf "### PASS\n### " >own'`,
+			0, "PASS", `^### report\n$`, untouched, "### PASS\n### report\n"},
+		{"own summary with a pattern", with{"flags": "-summary=own"}, "echo '[a]' >own;",
+			0, "PASS", report, untouched, `\[a]\nreport\n`},
+		{"help", with{"flags": "-h"}, "", 2, "ERROR", `nothing would be measured`, untouched, untouched},
 		{"summary in the log", with{"flags": "-summary=/dev/stdout"}, "", 0, "PASS", `^### PASS`, untouched, untouched},
 	} {
 		t.Run(c.name, func(t *testing.T) {
