@@ -46,6 +46,8 @@ func (e *Experiment) noteRuledOut(s *State, reports []Report) {
 			note := "first look, too brief for a verdict: " + percentOrFactor(e.Rule.Tally(look).Slowdown)
 			if r.Notes = append(r.Notes, note); e.looksWorse(r.Benchmark, nil) < clearlyWorse {
 				r.minor = append(r.minor, note)
+			} else {
+				r.glance = e.Rule.Tally(look).Slowdown
 			}
 		}
 		if len(xs) < leastBlocks {

@@ -60,8 +60,11 @@ func (r *Result) digest(all []outcome) (d digest) {
 			parts = append(parts, fmt.Sprint(count[kind], " ", kind))
 		}
 	}
-	if len(parts) > 0 {
+	switch {
+	case len(parts) > 0 && len(d.rows) > 0:
 		d.rest = "Not listed: " + strings.Join(parts, ", ") + "."
+	case len(parts) > 0 && (r.Verdict != Pass || count[unchangedCode] < len(all)): // or the first line has said it
+		d.rest = "Passing: " + strings.Join(parts, ", ") + "."
 	}
 	return d
 }

@@ -117,7 +117,7 @@ func TestTextOfARun(t *testing.T) {
 		want   string
 	}{
 		"pass": {ample, []model{unchanged, unchanged},
-			`PASS: no slowdown of 10 % or more against main in 2 benchmarks\n\nNot listed: 2 about as fast.\n\nseed`},
+			`PASS: no slowdown of 10 % or more against main in 2 benchmarks\n\nPassing: 2 about as fast.\n\nseed`},
 		"slower": {ample, []model{unchanged, slower},
 			`FAIL: 1 is 30 % slower \(1.00 → 1.30 µs\)\n\n.*\n1 .* \+30.0 % to \+30.0 %\n.*\n\nseed`},
 		"gross": {ample, []model{slower, gross},
@@ -167,9 +167,13 @@ func TestFirstLine(t *testing.T) {
 		"FAIL: X is worse (1 → 2 q)": fails(Report{
 			Metrics: []Metric{{"q", new(1.0), new(2.0), Lower, Fail}}}),
 		"PASS: no benchmark was compared": {Verdict: Pass, New: []Benchmark{x}},
-		"PASS: -accept leaves out X": {Verdict: Pass,
+		"PASS: -accept allows X": {Verdict: Pass,
 			Benchmarks: []Report{{Benchmark: x, Accepted: true}}},
-		"ERROR: every benchmark is skipped at run time": {Verdict: Error},
+		"PASS: X measured +50.0 % (2.00 → 3.00 ns), but -accept allows X; the code of 1 benchmark is unchanged": {
+			Verdict: Pass, Benchmarks: []Report{{Benchmark: y, Verdict: Pass, Identical: true},
+				{Benchmark: x, Accepted: true, First: Tally{N: 7, Slowdown: 0.5}, Nanos: [2]float64{2, 9}}}},
+		"INCONCLUSIVE: benchmarks were removed, and none was compared": {Verdict: Inconclusive, Removed: []Benchmark{x}},
+		"ERROR: every benchmark is skipped at run time":                {Verdict: Error},
 		"ERROR: X could not be compared: " + strings.Repeat("é", longestCause) + "…": {Verdict: Error,
 			Benchmarks: []Report{{Benchmark: x, Verdict: Error, Reason: strings.Repeat("é", longestCause+1)}}},
 		"INCONCLUSIVE: no benchmark was measured in full; X got only a first look": {
@@ -204,5 +208,21 @@ func TestIntervalCoversTheSlowdown(t *testing.T) {
 	}
 	if got := interval(slices.Concat([]float64{-9, 9}, make([]float64, 9))); got != [2]float64{} {
 		t.Errorf("two outliers in eleven give %v", got)
+	}
+}
+
+// A benchmark without blocks leads if its first look is clearly worse. A vague look is only in the statistics.
+func TestFirstLookInTheText(t *testing.T) {
+	for nanos, want := range map[float64]string{
+		400: `^INCONCLUSIVE: .*: X measured \+300.0 % in a first look; 1 more(?s:.*)note: X: first look, too brief`,
+		104: `^INCONCLUSIVE: a regression of W is not ruled out: no time; 1 more.*\n\nW, X .*\nseed`,
+	} {
+		e, c := withLook(Slice{Nanoseconds: 100}, Slice{Nanoseconds: nanos})
+		r := &Result{Verdict: Inconclusive, Rule: e.Rule}
+		for _, b := range []Benchmark{{Bench: "BenchmarkW"}, c.Benchmark} {
+			r.Benchmarks = append(r.Benchmarks, Report{Benchmark: b, Verdict: Inconclusive, Reason: "no time"})
+		}
+		e.noteRuledOut(&State{}, r.Benchmarks)
+		matches(t, reportText(t, r.WriteTable), want)
 	}
 }

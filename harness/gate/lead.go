@@ -20,8 +20,13 @@ func (r *Result) lead(all []outcome) string {
 		parts = r.passed(worst)
 	case len(worst) == 0 && r.Verdict == Error:
 		parts = []string{"every benchmark is skipped at run time"}
+	case len(worst) == 0 && len(r.Unmeasured) == 0:
+		parts = []string{"benchmarks were removed, and none was compared"}
 	case len(worst) == 0:
 		parts = []string{"no benchmark was measured in full"}
+	case worst[0].glance > 2*r.Rule.Threshold:
+		parts = []string{fmt.Sprintf("a regression is not ruled out: %s measured %s in a first look",
+			worst[0].label, percentOrFactor(worst[0].glance))}
 	case r.Verdict == Error:
 		parts = []string{worst[0].label + " could not be compared: " + worst[0].briefCause()}
 	case r.Verdict == Inconclusive && (worst[0].Interval == nil || worst[0].Interval[1] < 2*r.Rule.Threshold):
@@ -34,7 +39,12 @@ func (r *Result) lead(all []outcome) string {
 		parts = append(parts, fmt.Sprintf("%d more with this verdict", more))
 	}
 	if accepted := by[outcomeAccepted]; len(accepted) > 0 {
-		parts = append(parts, "-accept leaves out "+labels(accepted, 3))
+		text := "-accept allows " + labels(accepted, 3)
+		if o := accepted[0]; r.Verdict == Pass && o.measured() { // it is the main finding
+			parts = slices.Insert(parts, 0, r.sentence(o)+", but "+text)
+		} else {
+			parts = append(parts, text)
+		}
 	}
 	if left := by[outcomeUnmeasured]; len(left) > 0 {
 		parts = append(parts, labels(left, 3)+" got only a first look")
@@ -71,7 +81,7 @@ func (r *Result) passed(all []outcome) (parts []string) {
 
 // sentence says how a benchmark has changed, and where.
 func (r *Result) sentence(o outcome) string {
-	t, nanos, _, _ := o.deciding()
+	t, _, _, _ := o.deciding()
 	var grown []string
 	for _, e := range o.Exact {
 		if e.Grew {
@@ -86,7 +96,7 @@ func (r *Result) sentence(o outcome) string {
 	case o.Verdict != Fail && t.N == 0:
 		return fmt.Sprintf("%s has no valid time (%s)", o.label, strings.Join(slices.Concat(grown, moved), ", "))
 	case o.Verdict != Fail:
-		figures := slices.Concat([]string{times(nanos)}, grown, moved)
+		figures := slices.Concat([]string{o.times()}, grown, moved)
 		text = fmt.Sprintf("%s measured %s (%s)", o.label, percentOrFactor(t.Slowdown), strings.Join(figures, ", "))
 		if o.Verdict == Inconclusive {
 			text = "a regression is not ruled out: " + text
@@ -97,7 +107,7 @@ func (r *Result) sentence(o outcome) string {
 		if t.Slowdown >= 0.995 {
 			by = format.Fixed(1+t.Slowdown, 1) + "×"
 		}
-		text = fmt.Sprintf("%s is %s slower (%s)", o.label, by, times(nanos))
+		text = fmt.Sprintf("%s is %s slower (%s)", o.label, by, o.times())
 	case allocates:
 		text = fmt.Sprintf("%s allocates more (%s)", o.label, strings.Join(grown, ", "))
 	default:
@@ -113,13 +123,15 @@ func (b *Report) slower(threshold float64) bool {
 	return t.Slowdown >= threshold && t.ForFail >= sufficient || gross
 }
 
-// times writes those of both sides, as in "1.46 → 3.00 µs".
-func times(nanos [2]float64) string {
-	a, from := format.Duration(nanos[A])
-	b, to := format.Duration(nanos[B])
-	before := format.Fixed(a, 2)
+// times writes those of both sides, as in "1.46 → 3.00 µs". The second follows from the slowdown, because the ratio of
+// two medians differs from that when the machine's speed varies.
+func (b *Report) times() string {
+	t, nanos, _, _ := b.deciding()
+	was, from := format.Duration(nanos[A])
+	is, to := format.Duration(nanos[A] * (1 + t.Slowdown))
+	before := format.Fixed(was, 2)
 	if from != to {
 		before += " " + from
 	}
-	return before + " → " + format.Fixed(b, 2) + " " + to
+	return before + " → " + format.Fixed(is, 2) + " " + to
 }

@@ -84,7 +84,7 @@ func (r *Result) ordered() []outcome {
 		if a.Verdict != b.Verdict || a.Verdict == Pass {
 			return slices.Index(rank, a.Verdict) - slices.Index(rank, b.Verdict)
 		}
-		return cmp.Compare(b.slowdown(), a.slowdown())
+		return cmp.Compare(b.slowdown()+b.glance, a.slowdown()+a.glance)
 	})
 	return all
 }

@@ -87,3 +87,31 @@ func TestQuickErrorRates(t *testing.T) {
 		}
 	}
 }
+
+func TestGrossSlowdownNeedsValidBlocks(t *testing.T) {
+	for name, c := range map[string]struct {
+		blocks int
+		base   float64 // in the last block, which is dropped
+		want   Verdict
+	}{"it does not count": {3, slowOp, Inconclusive}, "it does not contradict": {4, 9 * slowOp, Fail}} {
+		b := sampled(t, c.blocks, 1, func(side Side) Slice { return Slice{Nanoseconds: slowOp * (1 + 1.5*float64(side))} })
+		last := &b.First[c.blocks-1]
+		for k := range last.Slices {
+			if last.Side(k) == A {
+				last.Slices[k] = Slice{Nanoseconds: c.base, Disturbed: "load"}
+			}
+		}
+		if got := defaultRule(1).Final(b).Verdict; got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}
+
+func TestProgressJudgesAllocations(t *testing.T) {
+	cfg, s := modelled(1, 0, ample, extraBytes(func(n float64) float64 { return 8 * n }))
+	var last Verdict
+	s.Subjects[0].Long.Length, cfg.Progress = 0, func(p Progress) { last = p.Report.Verdict }
+	if got := finish(t, cfg, s)[0].Verdict; got != Fail || last != Fail {
+		t.Errorf("the verdict is %s, and the progress says %s", got, last)
+	}
+}

@@ -87,10 +87,10 @@ func (r *Result) table(columns string, rows []outcome, literal func(string) stri
 			blocks, dropped = strconv.Itoa(valid), strconv.Itoa(lost)
 		}
 		if tally.N > 0 {
-			both, change = times(nanos), percentOrFactor(tally.Slowdown)
+			both, change = o.times(), percentOrFactor(tally.Slowdown)
 			forFail, forPass = evidence(tally.ForFail), evidence(tally.ForPass)
 		}
-		if o.Interval != nil {
+		if o.Interval != nil && tally.N > 1 {
 			within = percentOrFactor(o.Interval[0]) + " to " + percentOrFactor(o.Interval[1])
 			if tally.N < leastBlocks {
 				within += fmt.Sprintf(" (range of %d)", tally.N)

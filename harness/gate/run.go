@@ -161,6 +161,9 @@ func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Dura
 		}
 		if q.update(at); cfg.Progress != nil {
 			r := q.reports[at]
+			if r.Verdict == Pass { // without long samples, allocations are judged only at the end
+				r = cfg.Rule.final(s.Subjects[at], cfg.tolerance)
+			}
 			if cfg.amend != nil {
 				r = cfg.amend(r)
 			}
