@@ -2,6 +2,7 @@ package gate
 
 import (
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -224,5 +225,18 @@ func TestFirstLookInTheText(t *testing.T) {
 		}
 		e.noteRuledOut(&State{}, r.Benchmarks)
 		matches(t, reportText(t, r.WriteTable), want)
+	}
+}
+
+func TestSummarySaysWhatItLeavesOut(t *testing.T) {
+	onlyNotes := &Result{Verdict: Pass, Notes: slices.Repeat([]string{"a note"}, 99)}
+	for _, r := range []*Result{everyOutcome(), onlyNotes} {
+		whole := reportText(t, r.WriteMarkdown)
+		for size := 0; size < len(whole); size += 20 {
+			text := reportText(t, func(w io.Writer) error { return r.WriteMarkdownWithin(w, size) })
+			if len(text) > size || text != "" && !strings.Contains(text, "leaves out") || text == "" && size > 500 {
+				t.Fatalf("within %d bytes:\n%s", size, text)
+			}
+		}
 	}
 }

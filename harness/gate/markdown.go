@@ -69,7 +69,7 @@ func (r *Result) markdown(lead string, all []outcome, d digest, full, rows, note
 	for _, n := range slices.Concat(every[:notes-notes/2], every[len(every)-notes/2:]) {
 		fmt.Fprintf(&b, "- %s\n", format.MarkdownText(n))
 	}
-	if full < len(all) {
+	if full < len(all) || notes < len(every) {
 		fmt.Fprintf(&b, "- To fit its size limit, this summary leaves out the statistics of %s, %s and %s. "+
 			"The job's log has the rows and notes.\n", format.Plural(len(all)-full, "benchmark"),
 			format.Plural(len(d.rows)-rows, "row"), format.Plural(len(every)-notes, "note"))

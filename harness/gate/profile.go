@@ -75,7 +75,7 @@ func (e *Experiment) findChanged(ctx context.Context, failing []*Report) error {
 			pairs = append(pairs, b.Package)
 		}
 	}
-	changes, err := e.sides.Changes(ctx, slices.Compact(pairs))
+	changes, err := e.sides.Changes(ctx, pairs)
 	for _, b := range failing {
 		change := cmp.Or(e.facts(b.Package).change, changes[b.Package])
 		if change == nil {

@@ -94,7 +94,8 @@ func TestGrossSlowdownNeedsValidBlocks(t *testing.T) {
 		base   float64 // in the last block, which is dropped
 		want   Verdict
 	}{"it does not count": {3, slowOp, Inconclusive}, "it does not contradict": {4, 9 * slowOp, Fail}} {
-		b := sampled(t, c.blocks, 1, func(side Side) Slice { return Slice{Nanoseconds: slowOp * (1 + 1.5*float64(side))} })
+		times := [2]Slice{A: {Nanoseconds: slowOp}, B: {Nanoseconds: 2.5 * slowOp}}
+		b := sampled(t, c.blocks, 1, func(side Side) Slice { return times[side] })
 		last := &b.First[c.blocks-1]
 		for k := range last.Slices {
 			if last.Side(k) == A {
