@@ -36,7 +36,8 @@ type Report struct {
 	Interval *[2]float64 `json:"interval,omitempty"`
 	// MemoryProfile is set if Profile is of the time, and allocations grew too.
 	MemoryProfile *Profile `json:"memory_profile,omitempty"`
-	// Changed has the changed functions that a failing benchmark reaches, the nearest first.
+	// Changed has the changed functions that a failing benchmark reaches, the nearest first. Those that only
+	// use changed data come last.
 	Changed []string `json:"changed,omitempty"`
 
 	needs  needs    // while it is Undecided

@@ -63,7 +63,7 @@ func (c *Change) Reaches(function string, uncalled []string) (itself, initializa
 
 // Functions returns the symbols of the changed functions that a benchmark function reaches, the nearest first. If there
 // are none, it returns those that the initialization reaches. Changed data counts for the nearest function that refers
-// to it. The compiler's wrappers are left out.
+// to it, and such functions come last. The compiler's wrappers are left out.
 func (c *Change) Functions(function string, uncalled []string) []string {
 	x := c.leavingOut(uncalled)
 	names := x.changed(c.declared(function))
@@ -214,18 +214,18 @@ func (x *comparison) differs(roots []string) bool {
 }
 
 // changed is like differs, but goes on below each difference, and returns the functions that have one.
-func (x *comparison) changed(roots []string) (functions []string) {
+func (x *comparison) changed(roots []string) []string {
 	var todo []pair
+	var inCode, inData []string
 	owners := map[pair]string{} // the last function on the shortest path
 	for _, name := range roots {
 		todo, owners[pair{name, name}] = append(todo, pair{name, name}), ""
 	}
-	differs := map[string]bool{}
 	for ; len(todo) > 0; todo = todo[1:] {
 		p, owner := todo[0], owners[todo[0]]
 		b := x.sides[1][p[1]]
 		if slices.ContainsFunc(b, func(s *symbol) bool { return s.function && !s.wrapper }) {
-			owner, functions = p[1], append(functions, p[1])
+			owner = p[1]
 		} else if len(b) > 0 && b[0].wrapper {
 			owner = ""
 		}
@@ -234,10 +234,15 @@ func (x *comparison) changed(roots []string) (functions []string) {
 				todo, owners[next] = append(todo, next), owner
 			}
 		})
-		differs[owner] = differs[owner] || !same
+		if !same && owner == p[1] {
+			inCode = append(inCode, owner)
+		} else if !same {
+			inData = append(inData, owner)
+		}
 	}
-	return slices.DeleteFunc(functions, func(name string) bool {
-		defer delete(differs, name) // a numbered function can be in several pairs
-		return !differs[name]
+	listed := map[string]bool{"": true}
+	return slices.DeleteFunc(append(inCode, inData...), func(name string) bool {
+		defer func() { listed[name] = true }()
+		return listed[name]
 	})
 }

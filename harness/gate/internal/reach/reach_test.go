@@ -143,6 +143,7 @@ m.init STEXT size=6 funcid=0x0
 		{"size=5 size=9", "m.Near"},
 		{"size=6 size=9", "m.init"},
 		{"size=6 size=9 size=3 size=9", "m.T.M"},
+		{"size=5 size=9 size=3 size=9", "m.T.M m.Near"},
 		{"Near Other", "m.BenchmarkX m.Other m.T.M"},
 		{"size=1 size=9 size=2 size=9 size=3 size=9 size=4 size=9 size=5 size=9", "m.BenchmarkX m.Near m.T.M"},
 	} {
