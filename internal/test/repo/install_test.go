@@ -100,7 +100,7 @@ func TestInstallation(t *testing.T) {
 		s.manager("mine", "m.csn++", "m.csn++\n\tsink = new([64]int)", "type entry", "var sink *[64]int\n\ntype entry",
 			"func New()", "type Options struct{ N int }\nfunc New(*Options)") // the base has no options yet
 		s.expect(`"$ROOT/xbench" gate -base HEAD -with ./mine -workload txn,retain -layouts 1 -long 100ms -budget 1h -disturbed`, 1,
-			`txn/variant=mine.*FAIL|FAIL.*txn/variant=mine`, `retain/variant=mine is skipped at run time`)
+			`txn/variant=mine.*FAIL|FAIL.*txn/variant=mine`, `retain/variant=mine \(skipped\): the benchmark is skipped at run time`)
 
 		// Without the tool line, go.mod lists nothing that xbench needs, and stays so.
 		s.expect(`go mod edit -droptool=xidlab/cmd/xbench && go mod tidy && `+commit, 0)
