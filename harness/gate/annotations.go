@@ -29,14 +29,19 @@ func (r *Result) WriteAnnotations(w io.Writer) error {
 		return properties + "::" + escape(strings.Join(append([]string{message}, more...), "\n"), false)
 	}
 	var rows, remarks []string
-	others := slices.DeleteFunc(r.ordered(), func(o outcome) bool {
-		if o.Verdict == Fail {
-			_, lines := o.why()
-			lines = slices.Concat(causesOf(o.Reason, o.causes), o.warnings(), lines)
-			fmt.Fprintln(out, "::error", annotation([]outcome{o}, r.sentence(o), lines...))
+	var others []outcome
+	for _, o := range r.ordered() {
+		if o.Verdict != Fail {
+			others = append(others, o)
+			continue
 		}
-		return o.Verdict == Fail
-	})
+		limits := slices.Concat(causesOf(o.Reason, o.causes), o.warnings())
+		if o.Long.Why == noTimeForLong { // the run's note on that gets no annotation
+			limits = append(limits, "short samples only: "+noTimeForLong)
+		}
+		_, lines := o.why()
+		fmt.Fprintln(out, "::error", annotation([]outcome{o}, r.sentence(o), append(limits, lines...)...))
+	}
 	d := r.digest(others)
 	for _, o := range d.rows {
 		var own []string

@@ -176,7 +176,12 @@ func (b *Report) combine(findings []finding) {
 	var reasons []string
 	for _, f := range findings {
 		if f.verdict == b.Verdict && f.reason != "" {
-			reasons, b.causes = append(reasons, f.reason), append(b.causes, causesOf(f.reason, f.causes)...)
+			reasons = append(reasons, f.reason)
+			for _, cause := range causesOf(f.reason, f.causes) {
+				if !slices.Contains(b.causes, cause) { // the time and a metric can have the same one
+					b.causes = append(b.causes, cause)
+				}
+			}
 		}
 	}
 	b.Reason = strings.Join(reasons, "; ")

@@ -55,7 +55,7 @@ func (r *Result) digest(all []outcome) (d digest) {
 		add(o, Undecided, o.warnings())
 	}
 	var parts []string
-	for _, kind := range []string{faster, fewerAllocations, noClearChange, unchangedCode} {
+	for _, kind := range []string{faster, perhapsFaster, fewerAllocations, noClearChange, unchangedCode} {
 		if count[kind] > 0 {
 			parts = append(parts, fmt.Sprint(count[kind], " ", kind))
 		}
@@ -63,8 +63,11 @@ func (r *Result) digest(all []outcome) (d digest) {
 	switch {
 	case len(parts) > 0 && len(d.rows) > 0:
 		d.rest = "Not listed: " + strings.Join(parts, ", ") + "."
-	case len(parts) > 0 && (r.Verdict != Pass || count[unchangedCode] < len(all)): // or the first line has said it
+	case len(parts) > 0:
 		d.rest = "Passing: " + strings.Join(parts, ", ") + "."
+	}
+	if count[unchangedCode] > 0 {
+		d.rest += " Unchanged code gets only a first look; -measure-identical measures it in full."
 	}
 	return d
 }
@@ -72,6 +75,7 @@ func (r *Result) digest(all []outcome) (d digest) {
 // The kinds of PASS that a digest only counts.
 const (
 	faster           = "faster"
+	perhapsFaster    = "perhaps faster"
 	fewerAllocations = "with less allocation"
 	noClearChange    = "about as fast"
 	unchangedCode    = "with unchanged code"
@@ -89,6 +93,8 @@ func (o outcome) passKind(threshold float64) string {
 		return ""
 	case o.slowdown() <= -threshold && o.Interval != nil && o.Interval[1] < 0:
 		return faster
+	case o.slowdown() <= -threshold:
+		return perhapsFaster
 	case slices.ContainsFunc(o.Exact, func(e Exact) bool { return e.Shrank }):
 		return fewerAllocations
 	}

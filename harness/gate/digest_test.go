@@ -76,7 +76,7 @@ func TestWhichPassesAreListed(t *testing.T) {
 		"at the threshold":      {slowdown: 0.05},
 		"faster":                {slowdown: -0.05, atMost: -0.01, want: faster},
 		"a little faster":       {slowdown: -0.04, atMost: -0.01, want: noClearChange},
-		"perhaps faster":        {slowdown: -0.2, atMost: 0.01, want: noClearChange},
+		"perhaps faster":        {slowdown: -0.2, atMost: 0.01, want: perhapsFaster},
 		"faster with more":      {slowdown: -0.2, atMost: -0.1, exact: Exact{Grew: true, Tolerated: true}},
 		"fewer allocations":     {exact: Exact{Shrank: true}, want: fewerAllocations},
 		"a metric has moved":    {metrics: metric("q", 100, 89, Undecided)},
@@ -238,5 +238,23 @@ func TestSummarySaysWhatItLeavesOut(t *testing.T) {
 				t.Fatalf("within %d bytes:\n%s", size, text)
 			}
 		}
+	}
+}
+
+func TestSharedCauseNamesABenchmarkOnce(t *testing.T) {
+	cfg, s := modelled(1, 0, 300*time.Millisecond, func(Side, float64) Slice {
+		return Slice{Nanoseconds: 1000, Metrics: "1 q"}
+	})
+	s.Subjects[0].Units = map[string]Unit{"q": {Better: Lower}}
+	r := &Result{Verdict: Inconclusive, Rule: cfg.Rule, Benchmarks: finish(t, cfg, s)}
+	matches(t, reportText(t, r.WriteTable), `^[^;]*out of time[^;]*\n\n`, `\n0 \(INCONCLUSIVE\): out of time`)
+}
+
+func TestLimitsOfAVerdictAreShown(t *testing.T) {
+	unchecked := concluded(t, 4*time.Second, slower)
+	matches(t, reportText(t, unchecked.WriteAnnotations), `^::error .*%0Ashort samples only: no time for long ones\n$`)
+	skipped := &Result{Verdict: Pass, Benchmarks: []Report{{Verdict: Pass, Identical: true}}}
+	for _, write := range []func(io.Writer) error{skipped.WriteTable, skipped.WriteMarkdown} {
+		matches(t, reportText(t, write), `only a first look; -measure-identical measures it in full`)
 	}
 }

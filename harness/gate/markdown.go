@@ -70,8 +70,8 @@ func (r *Result) markdown(lead string, all []outcome, d digest, full, rows, note
 		fmt.Fprintf(&b, "- %s\n", format.MarkdownText(n))
 	}
 	if full < len(all) || notes < len(every) {
-		fmt.Fprintf(&b, "- To fit its size limit, this summary leaves out the statistics of %s, %s and %s. "+
-			"The job's log has the rows and notes.\n", format.Plural(len(all)-full, "benchmark"),
+		fmt.Fprintf(&b, "- To fit its size limit, this summary leaves out the statistics of %s. "+
+			"It also leaves out %s and %s, which are in the job's log.\n", format.Plural(len(all)-full, "benchmark"),
 			format.Plural(len(d.rows)-rows, "row"), format.Plural(len(every)-notes, "note"))
 	}
 	if full > 0 {
