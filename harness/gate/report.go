@@ -130,21 +130,16 @@ func (b Report) String() string {
 	if b.Verdict == Error {
 		return fmt.Sprintf("%s  %s: %s", b.Verdict, name, format.Line(b.Reason))
 	}
-	t, phase := b.First, ""
-	if b.Confirming {
+	t, _, _, _ := b.deciding()
+	line, phase := name, ""
+	switch {
+	case b.Verdict != Undecided:
+		line = fmt.Sprintf("%-4s  %s", b.Verdict, name)
+	case b.Long.N > 0:
+		t, phase = b.Long.Tally, "long samples, "
+	case b.Confirming:
 		t, phase = b.Confirmed, "confirming, "
 	}
-	if b.Long.N > 0 {
-		t, phase = b.Long.Tally, "long samples, "
-	}
-	verdict := fmt.Sprintf("%-4s  ", b.Verdict)
-	if b.Verdict == Undecided {
-		verdict = ""
-	} else {
-		t, _, _, _ = b.deciding()
-		phase = ""
-	}
-	line := verdict + name
 	if t.N > 0 {
 		line += ": " + phase + percentOrFactor(t.Slowdown)
 	}

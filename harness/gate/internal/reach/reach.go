@@ -70,7 +70,8 @@ func (c *Change) Functions(function string, uncalled []string) []string {
 	if len(names) == 0 {
 		names = x.changed(x.roots)
 	}
-	if all := c.leavingOut(nil); len(names) == 0 && x.initialization {
+	if len(names) == 0 && x.initialization {
+		all := c.leavingOut(nil)
 		names = all.changed(all.roots)
 	}
 	return names
@@ -110,9 +111,11 @@ func (c *Change) leavingOut(uncalled []string) *comparison {
 			roots = append(roots, initializers(listing[pkg])...)
 			x.sides[side].link(listing[pkg])
 		}
-		for name, complete := range x.sides[side] {
-			if plain, ok := strings.CutPrefix(name, boxed); ok && c.AllMethods {
-				x.sides[side][plain] = complete
+		if c.AllMethods {
+			for name, complete := range x.sides[side] {
+				if plain, ok := strings.CutPrefix(name, boxed); ok {
+					x.sides[side][plain] = complete
+				}
 			}
 		}
 		x.sides[side][childProcess] = []*symbol{{implied: c.tests(x.sides[side])}}
