@@ -35,6 +35,8 @@ import (
 //
 // internal: a package with one user lies below that user, and test helpers lie in internal/test.
 //
+// internal/calllog: every check tells the failure of an engine with commit timestamps in that engine's calls.
+//
 // internal/catalog: the starvation check and the stall check call the same operations.
 //
 // cli/internal/workloads: every command takes its workloads from this catalogue, and render lists it.
@@ -57,6 +59,7 @@ core/timestamp             : core internal/sync/atomic
 internal/horizon           : core
 internal/lifecycle         : core
 internal/stack             : internal/format
+internal/calllog           : core core/timestamp internal/format internal/stack
 internal/onerow            : core internal/horizon internal/sched
 core/coretest              : core core/spec internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
 core/coretest/starvation   : core internal/catalog internal/sched
@@ -98,9 +101,9 @@ variants/internal/slots    : core internal/sync internal/sync/atomic
 variants/internal/*        : core core/timestamp internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/mutation/fault internal/mutation variants/internal/*
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc variants/internal/slots
 variants                   : core core/ssi core/timestamp variants/* internal/parameter
-harness/explore            : core core/spec internal/sched internal/format internal/horizon internal/lifecycle internal/onerow
+harness/explore            : core core/spec core/timestamp internal/calllog internal/sched internal/format internal/horizon internal/lifecycle internal/onerow internal/stack
 harness/check              : core harness/* internal/format internal/horizon
-harness/stress             : core harness/* internal/format internal/lifecycle internal/onerow internal/stack
+harness/stress             : core harness/* internal/calllog internal/format internal/lifecycle internal/onerow internal/stack
 harness/survey             : core harness/* internal/format internal/lifecycle internal/stack
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine internal/textfile
@@ -129,17 +132,17 @@ cli/internal/predict       : internal/machine internal/machine/job internal/form
 cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/lifecycle
-cli/internal/scale         : core internal/horizon internal/lifecycle internal/stack
+cli/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
-cli/internal/render        : cli/internal/workloads core/coretest harness harness/* internal/format internal/oltp internal/parameter
+cli/internal/render        : cli/internal/workloads core/coretest core/timestamp internal/calllog harness harness/* internal/format internal/oltp internal/parameter
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool internal/parameter harness/gate/workloads sim/*
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest core/timestamp internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack internal/parameter
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack internal/parameter
 cli/internal/command       : variants harness/workload cli/internal/command/*
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
