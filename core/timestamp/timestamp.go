@@ -21,7 +21,8 @@ import (
 // horizon may lag, the slice has no reader that has ended, and from reaches the latest commit once that has returned.
 type Engine interface {
 	// StartRead registers a reader, which sees exactly the commits with a timestamp of at most ts. These must
-	// include every Commit that has returned, and each of them must have finished its apply.
+	// include every Commit that has returned and all that an earlier reader sees. Each of them must have finished
+	// its apply.
 	StartRead() (ts uint64)
 
 	// EndRead ends one reader for which StartRead has returned ts.

@@ -79,7 +79,7 @@ func (f Frame) driver() bool { return f.In("cli", "harness", "core/coretest") }
 
 func (f Frame) checker() bool {
 	return f.driver() || f.In("sim", "internal/lifecycle", "internal/onerow", "internal/sched", "internal/stack") ||
-		f.In("core") && !f.In("core/spec", "core/ssi")
+		f.In("internal/calllog") || f.In("core") && !f.In("core/spec", "core/ssi")
 }
 
 // Innermost returns the first frame outside the standard library, and whether it is the manager's.

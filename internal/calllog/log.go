@@ -1,0 +1,195 @@
+// Package calllog tells a failure in the calls of an engine with commit timestamps.
+//
+// The checkers see such an engine through an adapter, so their findings name sessions and invented xids. A [Log] lies
+// between a checker and the adapter, and records each call that reaches the engine. After the checker has found a
+// violation, [Explain] looks in those calls for the promise that broke. For example, these calls
+//
+//	StartRead() = 0;  Commit at 1;  Discardable() = 1
+//
+// give the [Failure] "Discardable() returned 1, but a reader at timestamp 0 is open". The log never decides a verdict.
+package calllog
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+
+	"xidlab/core"
+	"xidlab/core/timestamp"
+	"xidlab/internal/stack"
+)
+
+// EngineOf returns the engine that m adapts, or nil.
+func EngineOf(m core.Manager) timestamp.Engine {
+	only, _ := core.AsSessionsOnly(m)
+	if a, ok := only.Design.(interface{ Adapted() timestamp.Engine }); ok {
+		return a.Adapted()
+	}
+	return nil
+}
+
+// A Log is a [core.SessionManager] that records the calls of another one. Any design with only sessions can have
+// a log, but only an engine's can be explained.
+//
+// Each session has its own list and lock. The log therefore adds no synchronization between sessions, which
+// would hide a data race.
+type Log struct {
+	inner core.SessionsOnly
+	now   func() int64
+	own   list // the calls without a session
+
+	mu       sync.Mutex
+	sessions []*list
+	open     int      // sessions
+	panicked *Failure // the first
+}
+
+// New returns a log of m. now must not go backwards. If it is nil, the log records no calls.
+func New(m core.SessionsOnly, now func() int64) *Log { return &Log{inner: m, now: now} }
+
+// A list holds the first mostCalls calls of one session.
+type list struct {
+	mu    sync.Mutex
+	calls []Call
+	full  int64 // when the first call was left out, or 0
+	_     [128]byte
+}
+
+const mostCalls = 1 << 18
+
+// An entry is a call that has not returned. Its index is -1 if the call is not recorded.
+type entry struct {
+	*Log
+	list  *list
+	index int
+}
+
+func (l *Log) called(in *list, c Call) entry {
+	e := entry{l, in, -1}
+	if l.now == nil {
+		return e
+	}
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if c.Called, c.Applied, c.Returned = l.now(), Never, Never; len(in.calls) < mostCalls {
+		e.index, in.calls = len(in.calls), append(in.calls, c)
+	} else if in.full == 0 {
+		in.full = c.Called
+	}
+	return e
+}
+
+func (e entry) update(change func(c *Call, now int64)) {
+	if e.index >= 0 {
+		now := e.now()
+		e.list.mu.Lock()
+		defer e.list.mu.Unlock()
+		change(&e.list.calls[e.index], now)
+	}
+}
+
+// returned ends the call of a session. A call that the session refuses has not reached the engine.
+func (e entry) returned(ts uint64, refusal error) {
+	e.update(func(c *Call, now int64) {
+		if c.TS, c.Returned = max(c.TS, ts), now; refusal != nil {
+			e.list.calls = e.list.calls[:e.index]
+		}
+	})
+}
+
+// notePanic is deferred by each call. The new panic has the frames of the first one.
+func (l *Log) notePanic(in Method) {
+	p := recover()
+	if p == nil {
+		return
+	}
+	s := stack.Current()
+	f := &Failure{Promise: Returns, Text: fmt.Sprintf("%v panicked: %v%s", in, p, s.Own().Lines())}
+	if at, _ := s.Innermost(); at.In("core/timestamp") {
+		f = &Failure{Promise: Protocol, Text: fmt.Sprint(p, s.Own().Lines())}
+	}
+	l.mu.Lock()
+	l.panicked = cmp.Or(l.panicked, f)
+	l.mu.Unlock()
+	panic(p)
+}
+
+// Panicked returns the first panic of a call, or nil.
+func (l *Log) Panicked() *Failure {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.panicked
+}
+
+// Idle reports whether all sessions are closed.
+func (l *Log) Idle() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.open == 0
+}
+
+// Running reports whether some call has not returned.
+func (l *Log) Running() bool {
+	return slices.ContainsFunc(l.Calls(), func(c Call) bool { return c.Returned == Never })
+}
+
+// Calls returns the calls in the order of their starts, up to the first one that was left out.
+func (l *Log) Calls() (calls []Call) {
+	l.mu.Lock()
+	lists := append([]*list{&l.own}, l.sessions...)
+	l.mu.Unlock()
+	end := int64(Never)
+	for _, in := range lists {
+		in.mu.Lock()
+		calls, end = append(calls, in.calls...), min(end, cmp.Or(in.full, Never))
+		in.mu.Unlock()
+	}
+	calls = slices.DeleteFunc(calls, func(c Call) bool { return c.Called >= end })
+	for i := range calls {
+		if c := &calls[i]; c.Returned > end { // a call that was left out may have ended a reader meanwhile
+			c.Returned = Never
+		}
+	}
+	slices.SortStableFunc(calls, byStart)
+	return calls
+}
+
+// Horizon implements [core.SessionManager].
+func (l *Log) Horizon() core.Xid {
+	defer l.notePanic(Discardable)
+	e := l.called(&l.own, Call{Method: Discardable})
+	h := l.inner.Design.Horizon()
+	e.returned(uint64(h)-1, nil)
+	return h
+}
+
+// GuardCSNs implements [core.GuardLister].
+func (l *Log) GuardCSNs() (csns []uint64, from uint64) {
+	defer l.notePanic(ListReaders)
+	e := l.called(&l.own, Call{Method: ListReaders})
+	csns, from = core.GuardListerOf(l.inner).GuardCSNs()
+	e.update(func(c *Call, now int64) { c.TS, c.Returned, c.list = from, now, &readerList{slices.Clone(csns), csns} })
+	return csns, from
+}
+
+// These methods are those of the logged manager.
+func (l *Log) Adapted() timestamp.Engine     { return EngineOf(l.inner) }
+func (l *Log) HorizonLags() bool             { return l.inner.HorizonLags() }
+func (l *Log) MaxOpen() int                  { return l.inner.MaxOpen() }
+func (l *Log) Close() error                  { return l.inner.Close() }
+func (l *Log) Lists(core.GuardLister) bool   { return core.GuardListerOf(l.inner) != nil }
+func (l *Log) Sequences(core.Sequencer) bool { return core.SequencerOf(l.inner) != nil }
+func (l *Log) OldestCSN() uint64             { return core.SequencerOf(l.inner).OldestCSN() }
+
+// CommitCSN implements [core.Sequencer].
+func (l *Log) CommitCSN(s core.Session, x core.Xid) uint64 {
+	if own, ok := s.(interface{ logged() core.Session }); ok {
+		s = own.logged()
+	}
+	return core.SequencerOf(l.inner).CommitCSN(s, x)
+}
+
+// Never is the time of something that has not happened.
+const Never = math.MaxInt64
