@@ -194,7 +194,7 @@ func (l *lagTrial) await(x core.Xid) lag {
 			", so a vacuum would remove nothing; count these calls towards the next advance, or use a timer")
 	}
 	if l.onlyLags = !ok; !ok {
-		l.fail("OldestRequired() is still %s, want more than %s; too low: safe, but it must advance within core.MaxHorizonLag transactions and %v if each calls only %s", name(l.floor), name(x), lagGrace, l.mix)
+		l.fail("OldestRequired() is still %s, want more than %s; too low: it must advance within core.MaxHorizonLag transactions and %v if each calls only %s", name(l.floor), name(x), lagGrace, l.mix)
 	}
 	return took
 }

@@ -57,7 +57,7 @@ func TestWrongLag(t *testing.T) {
 		declared bool
 		want     string
 	}{
-		{right, 50, false, "too low: safe, but not exact; if it lags by design, add the method HorizonLags"},
+		{right, 50, false, "too low: look for a guard that was kept; only a core.Lagger may"},
 		{right, math.MaxInt, true, "it must advance"},
 		{func() spectest.Full { return forgetsGuards{rwmutex.New()} }, 5000, true, "too high: vacuum would remove"},
 		{func() spectest.Full { return forgetsPins{rwmutex.New()} }, 200, true, "too high: vacuum would remove"},

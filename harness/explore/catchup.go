@@ -73,7 +73,7 @@ func rowsOf(m core.Manager) *onerow.Manager { return m.(core.SessionsOnly).Desig
 func checkIdle(m core.Manager, when string) {
 	if rows := rowsOf(m); !rows.HorizonLags() {
 		if h, mark := rows.Horizon(), rows.HighestMark(); h <= mark && mark != core.None {
-			panic(behind(h, mark, when) + "\nIf it lags by design, add the method HorizonLags() bool.")
+			panic(behind(h, mark, when) + "\nIf it lags by design, xbench check tests whether it may declare that.")
 		}
 	}
 }

@@ -21,8 +21,8 @@ func TestDeclaredLagAndLimit(t *testing.T) {
 		text, want       string
 	}{
 		{true, false, "g=Retain AllocateCommitted; Release(g) OldestRequired CheckpointProjection", ""},
-		{false, false, "AllocateCommitted; OldestRequired", "too low: safe, but not exact"},
-		{false, false, "AllocateCommitted; PeekNext", "OldestRequired is 1, want 2; too low: safe, but not exact"},
+		{false, false, "AllocateCommitted; OldestRequired", "too low: look for a guard that was kept"},
+		{false, false, "AllocateCommitted; PeekNext", "OldestRequired is 1, want 2; too low: look for a guard that was kept"},
 		{true, true, "Retain x=Begin Commit(x); OldestRequired", "too high: vacuum would remove"},
 		{true, true, "Retain x=Begin; Commit(x)", "too high: vacuum would remove"},
 		{true, false, "x=Begin Commit(x) Begin; Begin", ""},

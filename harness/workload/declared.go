@@ -63,7 +63,7 @@ func (r *mixRun) beginYoung(n int) error {
 // The wording of internal/horizon.
 const (
 	tooHigh = "too high: vacuum would remove versions that are needed"
-	tooLow  = "too low: safe, but not exact; if it lags by design, add the method HorizonLags() bool; if not, look for a guard that was kept"
+	tooLow  = "too low: look for a guard that was kept; only a core.Lagger may have an inexact horizon"
 )
 
 func horizonLags(m core.Manager) bool {

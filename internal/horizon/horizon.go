@@ -1,5 +1,6 @@
 // Package horizon words the checkers' messages about a wrong horizon, so that all of them tell
-// data loss from a safe lag.
+// data loss from a lag. None calls a result safe, because a horizon that is too low can be the
+// first symptom of a bug that loses data.
 package horizon
 
 import "xidlab/core"
@@ -7,13 +8,13 @@ import "xidlab/core"
 // The ways in which a horizon differs from the exact one.
 const (
 	TooHigh = "too high: vacuum would remove versions that are needed"
-	TooLow  = "too low: safe, but not exact; if it lags by design, add the method HorizonLags() bool; if not, look for a guard that was kept"
+	TooLow  = "too low: look for a guard that was kept; only a core.Lagger may have an inexact horizon"
 
 	// Behind starts the text of a horizon that does not catch up. It is often the symptom of a worse fault.
 	Behind = "the horizon stays behind without any transaction or guard"
 
-	Backwards = "too low: safe, but below an earlier result although no older xid was pinned"
-	WrongFlag = "safe, but the boolean must say whether it is below PeekNext"
+	Backwards = "too low: below an earlier result although no older xid was pinned"
+	WrongFlag = "the boolean must say whether it is below PeekNext"
 )
 
 // Fault says what is wrong with a result that the contract does not allow. flagged is whether its

@@ -34,5 +34,5 @@ func TestEngineWithLagLimitAndClose(t *testing.T) {
 	expect(run, exit.OK, "room for more than 20 open transactions")
 	declared = false
 	expect(oneSample+"-plots=false -workload txn-snapshot", exit.Failed, "add the method MaxOpen")
-	expect(run, exit.Failed, "too low: safe, but not exact")
+	expect(run, exit.Failed, "too low: look for a guard that was kept")
 }
