@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	_ "embed"
 	"html/template"
 	"io"
@@ -17,7 +18,7 @@ var reportTemplate = template.Must(template.New("report").Funcs(template.FuncMap
 // WriteHTML writes the report as a self-contained HTML page without scripts.
 // The page supports light and dark themes, and printing.
 func (r *Report) WriteHTML(w io.Writer) error {
-	p := pageData{Report: r, Title: r.title()}
+	p := pageData{Report: r, Title: cmp.Or(r.title(), "Counterexample")}
 	for t := range r.threads() {
 		p.Lanes = append(p.Lanes, gridLane{r.laneName(t), t + 2})
 	}

@@ -3,7 +3,9 @@ package explore
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
+	"time"
 
 	"xidlab/core"
 	"xidlab/internal/sched"
@@ -21,12 +23,15 @@ type minimiser struct {
 	kind string
 
 	maxOpen int
+	engine  bool // see traits
+	cut     bool // the time for dropping operations has run out
 }
 
 const (
 	dropExecutions   = 20_000 // for each operation that might be dropped
 	switchExecutions = 50_000 // for each number of switches
 	mostSwitches     = 6
+	mostMerged       = 10 // operations whose steps fit on a screen
 
 	resamples, leastSamples = 10, 1000 // in place of dropExecutions, after a short random search
 )
@@ -37,33 +42,44 @@ func (m *minimiser) minimise(s *script, schedule sched.Schedule) (*script, sched
 	if sampled := m.cfg.MaxExecutions; sampled > 0 && (search.Strategy == sched.PCT || search.Strategy == sched.Random) {
 		search.MaxExecutions = min(dropExecutions, max(resamples*sampled, leastSamples)) // such a search never ends early
 	}
-	if len(s.setup) > maxOps { // starting again after each operation would take too long
-		for i := len(s.setup) - 1; i >= 0; i-- {
+	whole := m.ctx
+	if deadline, ok := whole.Deadline(); ok { // a fifth of the time is kept for the schedule
+		var cancel context.CancelFunc
+		m.ctx, cancel = context.WithTimeout(whole, time.Until(deadline)*4/5)
+		defer cancel()
+	}
+	// drop tries once to leave out each operation below an index, the last first. It reports whether one could go.
+	drop := func(below int) (dropped bool) {
+		for i := below - 1; i >= 0; i-- {
 			if smaller := s.without(i); smaller != nil {
 				if found := m.search(smaller, search, false); found != nil {
-					s, schedule = smaller, found
+					s, schedule, dropped = smaller, found, true
 				}
 			}
 		}
+		return dropped
 	}
-	// A failure in the setup has no schedule. As a thread, the same calls show their steps.
-	if len(schedule) == 0 && len(s.setup) > 0 {
-		if alone, err := parse(s.sequence(s.setup)); err == nil {
+	if len(s.setup) > maxOps {
+		drop(len(s.setup))
+	}
+	// asThread tries some steps as the only thread. Only a thread shows the accesses of its calls.
+	asThread := func(steps []step) {
+		if alone, err := parse(s.sequence(steps)); err == nil {
 			alone.asked = s.asked
 			if found := m.search(alone, search, false); found != nil {
 				s, schedule = alone, found
 			}
 		}
 	}
-	for again := true; again; {
-		again = false
-		for _, smaller := range s.withoutOne() {
-			if found := m.search(smaller, search, false); found != nil {
-				s, schedule, again = smaller, found, true
-				break
-			}
-		}
+	if len(schedule) == 0 && len(s.setup) > 0 { // it has failed in the setup
+		asThread(s.setup)
 	}
+	for drop(len(s.setup) + len(s.stepsOfThreads()) + len(s.end)) {
+	}
+	if all := slices.Concat(s.setup, slices.Concat(s.threads...), s.end); m.engine && len(all) <= mostMerged {
+		asThread(all)
+	}
+	m.ctx, m.cut = whole, m.ctx.Err() != nil
 	for bound := range mostSwitches + 1 {
 		dfs := sched.Config{Strategy: sched.DFS, Bound: bound, MaxExecutions: switchExecutions, MaxSteps: m.cfg.MaxSteps}
 		if found := m.search(s, dfs, true); found != nil {
@@ -86,18 +102,6 @@ func (m *minimiser) search(s *script, cfg sched.Config, literal bool) sched.Sche
 		return append(sched.Schedule{}, found.schedule...) // not nil, even for a failure before the first step
 	}
 	return nil
-}
-
-// withoutOne returns the scripts that lack one operation of s, and those that
-// use its answer; the last operations first.
-func (s *script) withoutOne() (smaller []*script) {
-	total := len(s.setup) + len(s.stepsOfThreads()) + len(s.end)
-	for i := total - 1; i >= 0; i-- {
-		if w := s.without(i); w != nil {
-			smaller = append(smaller, w)
-		}
-	}
-	return smaller
 }
 
 // without returns s without its operation number n, in the order of the text;

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/calllog"
 )
 
 // An opcode is an operation of the notation.
@@ -160,6 +161,7 @@ type traits struct {
 	have      capability
 
 	sessionsOnly bool
+	engine       bool // it adapts an engine with commit timestamps
 }
 
 // had returns set without what a manager that is not ordered had set aside and
@@ -173,7 +175,7 @@ func (t traits) had(set core.XidSet, known []core.Xid) core.XidSet {
 
 func traitsOf(m core.Manager) traits {
 	_, only := core.AsSessionsOnly(m)
-	return traits{m.Ordered(), core.Collapses(m), core.HorizonLags(m), capabilitiesOf(m), only}
+	return traits{m.Ordered(), core.Collapses(m), core.HorizonLags(m), capabilitiesOf(m), only, calllog.EngineOf(m) != nil}
 }
 
 func capabilitiesOf(m core.Manager) (c capability) {

@@ -27,6 +27,10 @@ type Report struct {
 	Seed     uint64
 	Schedule string // the schedule, in the text form that ParseSchedule reads
 	Replay   string // the command that shows this execution again
+
+	// Engine is set for an engine with commit timestamps, unless its calls do not show the failure. It tells the same
+	// execution in the engine's own calls and source lines. Its Failure says which promise broke. It has no names.
+	Engine *Report `json:",omitempty"`
 }
 
 // A ReportOp is an operation of a Report.
@@ -168,6 +172,8 @@ func (o *ReportOp) ending() string {
 		return "returns"
 	case o.Returned:
 		return o.Answer
+	case o.Answer == "" && !o.Failing: // the execution has ended first
+		return "is still running"
 	case o.Answer == "":
 		return "does not return"
 	}

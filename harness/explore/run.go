@@ -125,11 +125,11 @@ func (v *Violation) Minimise(ctx context.Context, open func() core.Manager, cfg 
 		open = ignoringLag(open)
 	}
 	seen, _ := examineNew(open) // the search has reported any error
-	m := minimiser{ctx: ctx, open: open, cfg: cfg, kind: v.Kind, maxOpen: seen.maxOpen}
+	m := minimiser{ctx: ctx, open: open, cfg: cfg, kind: v.Kind, maxOpen: seen.maxOpen, engine: seen.engine}
 	s, v.Schedule = m.minimise(s, v.Schedule)
 	v.Program.Text = s.String()
 	v.Report = replay(ctx, open, v.Program, s, v.Schedule)
-	v.Cut = ctx.Err() != nil
+	v.Cut = m.cut || ctx.Err() != nil
 }
 
 // Replay runs one schedule of a program. The report's Failure is empty if
@@ -233,6 +233,8 @@ func (e *explorer) judgeExecution(x *sched.Execution) string {
 // lasts.
 func replay(ctx context.Context, open func() core.Manager, p Program, s *script, schedule Schedule) *Report {
 	e := newExplorer(s, open)
+	var log engineLog
+	log.attach(e.c, open)
 	x := sched.Replay(e.c.start, schedule, nil)
 	r := &Report{
 		Program: p.Name, About: p.About, Text: p.Text,
@@ -276,6 +278,7 @@ func replay(ctx context.Context, open func() core.Manager, p Program, s *script,
 	if ended && e.c.concluding {
 		r.After = e.c.sequential(s, s.end, e.c.end)
 	}
+	r.Engine = log.report(r, x, f)
 	return r
 }
 

@@ -106,6 +106,8 @@ var csnPrograms = []Program{
 		About: "the list has a lower bound in place of the CSN of a new guard"},
 	{Name: "list-beside-old", Text: "o=e.Retain x=c.Begin c.Commit(x) y=c.Begin; g=d.Retain || c.Commit(y) GuardCSNs",
 		About: "beside an old guard, the list lacks one that registers during the call"},
+	{Name: "list-overtaken", Text: "x=c.Begin y=d.Begin; c.Commit(x) || g=e.Retain d.Commit(y); GuardCSNs",
+		About: "a stalled commit replaces a cached list by an older one, which lacks a guard"},
 	{Name: "list-plain", Text: "x=Begin; g=Retain || Commit(x) GuardCSNs",
 		About: "the list lacks a guard of a plain Retain that registers during the call"},
 	{Name: "list-handover", Text: "f=Retain g=Retain Release(f) AllocateCommitted; h=RetainSnapshot(g) Release(g) || GuardCSNs",

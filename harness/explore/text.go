@@ -20,9 +20,16 @@ const (
 // WriteText writes the report for a terminal of 100 columns, in at most 44 lines: what failed, why,
 // the steps of the threads in their order, and how to replay them. It says where it leaves steps out.
 func (r *Report) WriteText(w io.Writer) error {
-	head := paragraph("FAIL ", r.title()+": "+r.Failure, failureLines)
-	if r.Failure == "" {
-		head = paragraph("ok   ", r.title()+": nothing is wrong with this execution", failureLines)
+	var head []string
+	switch title, fine := r.title(), "nothing is wrong with this execution"; {
+	case title == "" && r.Failure == "":
+		head = paragraph("ok: ", fine, failureLines)
+	case title == "":
+		head = paragraph("FAIL: ", r.Failure, failureLines)
+	case r.Failure == "":
+		head = paragraph("ok   ", title+": "+fine, failureLines)
+	default:
+		head = paragraph("FAIL ", title+": "+r.Failure, failureLines)
 	}
 	var witness []string
 	for _, line := range r.Witness {
@@ -30,8 +37,11 @@ func (r *Report) WriteText(w io.Writer) error {
 		lines[0] = lines[0][2:]
 		witness = append(witness, lines...)
 	}
-	head = slices.Concat(head, format.Shorten(witness, witnessLines, "  "), []string{""},
-		paragraph("program   ", r.Text, programLines), listOps("setup     ", r.Before))
+	head = slices.Concat(head, format.Shorten(witness, witnessLines, "  "), []string{""})
+	if r.Text != "" {
+		head = append(head, paragraph("program   ", r.Text, programLines)...)
+	}
+	head = append(head, listOps("setup     ", r.Before)...)
 
 	tail := slices.Concat(listOps("end       ", r.After), r.pauses())
 	if r.Found != "" {
@@ -80,11 +90,16 @@ func listOps(label string, ops []ReportOp) []string {
 	}
 	var texts []string
 	for _, o := range ops {
-		if o.Returned {
-			texts = append(texts, o.Text+" -> "+o.ending())
-		} else {
-			texts = append(texts, o.Text+" "+o.ending()+failingMark)
+		text := o.Text
+		if !o.Returned {
+			text += " " + o.ending()
+		} else if o.Answer != "" {
+			text += " -> " + o.Answer
 		}
+		if o.Failing || !o.Returned {
+			text += failingMark
+		}
+		texts = append(texts, text)
 	}
 	text := strings.Join(texts, ";  ")
 	return format.Shorten(paragraph(label, text, len(text)), sequenceLines, strings.Repeat(" ", len(label)))
@@ -99,10 +114,12 @@ func (r *Report) pauses() (lines []string) {
 		if before, ok := last[e.Op]; ok && e.Op >= 0 && before < i-1 {
 			var others []string
 			for _, other := range r.Events[before+1 : i] {
-				others = append(others, threadName(other.Thread))
+				if other.Thread != e.Thread { // a thread's buffered stores are steps of their own
+					others = append(others, threadName(other.Thread))
+				}
 			}
 			slices.Sort(others)
-			if from, to := gap(&r.Events[before], e); from != "" && to != "" && from != to {
+			if from, to := gap(&r.Events[before], e); others != nil && from != "" && to != "" && from != to {
 				text := fmt.Sprintf("%s pauses in %s between %s and %s, for %s", threadName(e.Thread), r.Ops[e.Op].Text, from, to, format.List(slices.Compact(others), "and"))
 				lines = append(lines, paragraph("switch    ", text, 1)...)
 			}

@@ -105,3 +105,13 @@ func (x *Execution) Ops(ops []Op) []Op {
 	}
 	return ops
 }
+
+// Position returns the current thread, its operation or -1, and the number of accesses so far. Outside the threads of
+// an execution, the thread is -1.
+func Position() (thread, op, steps int) {
+	x := running.Load()
+	if x == nil || x.cur == nil || x.unwinding {
+		return -1, -1, 0
+	}
+	return x.lane(x.cur.id), int(x.cur.op), len(x.events)
+}

@@ -74,7 +74,10 @@ func (misuseError) RuntimeError()   {}
 // failPanic records the panic p of t, which may be nil. The arguments are those of failureOf.
 func (x *Execution) failPanic(t *thread, p any, when string) {
 	f := failureOf(p, when)
-	x.fail(f.Kind, t, f.Text)
+	if x.failure == nil {
+		x.fail(f.Kind, t, f.Text)
+		x.failure.Fatal = f.Fatal
+	}
 }
 
 // Sequential runs f after the threads have ended, and returns its panic as a failure.

@@ -36,6 +36,7 @@ type Failure struct {
 	Text       string
 	Thread, Op int       // whose it is, or -1
 	Waiting    []Waiting // the threads of a deadlock
+	Fatal      bool      // it is [Breached] because the program has recovered from a call of [Fatal]
 }
 
 // A Waiting is a thread that cannot go on.

@@ -55,6 +55,7 @@ func besideEachOther(first, second []string) (texts []string) {
 
 var sessionCrowds = [][]string{
 	{"aB bB cB", "aC", "bC", "cC"},
+	{"aB bB cB", "aC", "bC", "cCRQ"},
 	{"aB bB cB dB", "aC", "bC", "cC", "dC"},
 	{"aB bB cB dB", "aC", "bC", "cA", "dA"},
 	{"aB bB cB", "aC", "bC", "cC", "dRQ"},

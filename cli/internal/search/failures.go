@@ -75,11 +75,24 @@ func (f *failure) rank() []int {
 		return []int{2, math.MaxInt, len(r.Events) + len(r.Before) + len(r.Ops) + len(r.After)}
 	case len(r.Events) == 0:
 		return []int{2, len(r.Before)}
+	case f.cut && r.Engine == nil: // an engine's calls may not show it
+		return []int{1, 1, len(r.Events) + len(r.Before) + len(r.Ops)}
 	case f.cut:
-		return []int{1, len(r.Events) + len(r.Before) + len(r.Ops)}
+		return []int{1, 0, len(r.Events) + len(r.Before) + len(r.Ops)}
 	default:
 		return []int{0, len(r.Events) + len(r.Before) + len(r.Ops)}
 	}
+}
+
+// Shown returns the form of r that people read. For an engine with commit timestamps, that is in the engine's calls.
+func Shown(r *explore.Report) *explore.Report {
+	if r.Engine == nil {
+		return r
+	}
+	shown := *r.Engine
+	shown.Seed, shown.Replay = r.Seed, r.Replay
+	shown.Found = strings.TrimSuffix(cmp.Or(r.Program, "a program")+" on "+r.Variant+", "+r.Found, ", ")
+	return &shown
 }
 
 // otherKinds is how many further kinds of failure get a line.
@@ -101,7 +114,7 @@ func (fs *Failures) Print(w io.Writer) {
 		if first.report == nil {
 			fmt.Fprint(w, format.Paragraph("FAIL ", len("FAIL "), format.Line(first.search+": "+first.text)))
 		} else {
-			_ = first.report.WriteText(w) // the command reports a failed write of its output
+			_ = Shown(first.report).WriteText(w) // the command reports a failed write of its output
 		}
 		if first.page != "" {
 			fmt.Fprintf(w, "page      %s has every step\n", format.Line(first.page))
@@ -114,7 +127,7 @@ func (fs *Failures) Print(w io.Writer) {
 			}
 			example := format.Line(f.text)
 			if f.report != nil {
-				example = cmp.Or(f.report.Replay, format.Line(f.report.Failure))
+				example = cmp.Or(f.report.Replay, format.Line(Shown(f.report).Failure))
 			}
 			fmt.Fprintf(w, "also      %d × %s: %s\n", counts[f.kind], f.kind, example)
 		}

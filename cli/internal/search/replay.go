@@ -40,7 +40,7 @@ func writeViolation(dir, command string, j *Job, o *Outcome) (base string, err e
 	s := saved{Variant: j.Variant, Mutant: j.Mutant, Program: v.Program, Schedule: v.Schedule.String(), Found: r.Found, Seed: r.Seed}
 	text, err := json.MarshalIndent(s, "", "  ")
 	var page bytes.Buffer
-	if err := cmp.Or(err, r.WriteHTML(&page), os.MkdirAll(dir, 0o777)); err != nil {
+	if err := cmp.Or(err, Shown(r).WriteHTML(&page), os.MkdirAll(dir, 0o777)); err != nil {
 		return base, err
 	}
 	return base, cmp.Or(atomicfile.Write(base+".json", append(text, '\n')), atomicfile.Write(base+".html", page.Bytes()))

@@ -23,7 +23,7 @@ const (
 
 	minimiseLimit = 20 * time.Second // beyond the job's own: a long program is unreadable as it is
 	minimiseShare = 4                // the part of the budget, as a divisor, that this may take
-	overrun       = 20               // the part of the budget, as a divisor, by which this may exceed it
+	overrun       = 10               // the part of the budget, as a divisor, by which this may exceed it
 )
 
 // A timetable shares the budget of a Pool among its jobs, which start in their order.
@@ -38,10 +38,12 @@ type timetable struct {
 	unit    float64   // the time for each weight that the whole budget has
 
 	failed, hung map[string]bool // by subject; each further job of one that hangs could take the whole grace again
+	minimal      map[string]bool // by subject: it has a failure that more time would not shorten
 }
 
 func newTimetable(p Pool, jobs []Job) *timetable {
 	t := &timetable{Pool: p, jobs: jobs, weights: make([]float64, len(jobs)), failed: map[string]bool{}, hung: map[string]bool{}}
+	t.minimal = map[string]bool{}
 	var families, late, last, builtIn []int
 	for i := range jobs {
 		switch {
@@ -98,7 +100,10 @@ func (t *timetable) take(left time.Duration) int {
 		j.Limit = max(time.Duration(min(max(limit, float64(shortest)), float64(left))), t.Least)
 		spare := []time.Duration{minimiseLimit, t.Budget / minimiseShare, left + t.Budget/overrun - j.Limit}
 		if failed {
-			j.Limit, spare = min(j.Limit, afterFailure), append(spare, afterFailure)
+			j.Limit = min(j.Limit, afterFailure)
+		}
+		if failed && t.minimal[j.subject()] {
+			spare = append(spare, afterFailure)
 		}
 		j.Spare = max(slices.Min(spare), 0)
 		return i
@@ -109,5 +114,6 @@ func (t *timetable) take(left time.Duration) int {
 // ended takes note of an outcome.
 func (t *timetable) ended(j *Job, o *Outcome) {
 	t.failed[j.subject()] = t.failed[j.subject()] || o.failed()
+	t.minimal[j.subject()] = t.minimal[j.subject()] || o.Error != "" || o.Violation != nil && !o.Violation.Cut
 	t.hung[j.subject()] = t.hung[j.subject()] || o.NoVerdict == hangs
 }

@@ -312,11 +312,11 @@ func replayFile(ctx context.Context, inv *base.Invocation, f *exploreFlags) erro
 	} else if err != nil {
 		return exit.UsageError(err)
 	}
-	if err := r.WriteText(inv.Out); err != nil {
+	if err := search.Shown(r).WriteText(inv.Out); err != nil {
 		return err
 	}
 	if r.Failure != "" {
-		return exit.WithCode(exit.Failed, fmt.Errorf("%s on %s: %s", cmp.Or(r.Program, "the program"), r.Variant, r.Failure))
+		return exit.WithCode(exit.Failed, fmt.Errorf("%s on %s: %s", cmp.Or(r.Program, "the program"), r.Variant, search.Shown(r).Failure))
 	}
 	return nil
 }
