@@ -14,6 +14,7 @@ import (
 	"xidlab/harness/pin"
 	"xidlab/harness/record"
 	"xidlab/harness/workload"
+	"xidlab/internal/calllog"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/onerow"
 	"xidlab/internal/stack"
@@ -31,6 +32,7 @@ type cell struct {
 
 	steps      int  // of each worker in a window; 0: windows end by time
 	interleave bool // see Config
+	engine     bool // the manager adapts an engine with commit timestamps; record sets it
 
 	// take gets what a window has recorded; false ends the recording.
 	take func(h *history.History) (on bool)
@@ -88,7 +90,8 @@ func blockedError(who, blocked string) error {
 // been taken; other errors are of the environment, of ctx, or wrap
 // workload.ErrUnsupported.
 func (c *cell) record(ctx context.Context, length time.Duration) error {
-	m := onerow.Wrap(c.manager())
+	m := c.manager()
+	c.engine, m = calllog.EngineOf(m) != nil, onerow.Wrap(m)
 	defer lifecycle.Close(m)
 	recorder := record.New(m, c.clock, c.mode.Workers, c.limits)
 	run, err := c.start(recorder)

@@ -283,7 +283,7 @@ func (s *stress) cell(ctx context.Context, p pair, clock *record.Clock, seed uin
 	var broke *brokenError
 	proof := verdict.Violation
 	if proof == nil && errors.As(err, &broke) {
-		proof = noticed(broke, all)
+		proof = noticed(broke, all, c.engine)
 		all.Manager += format.FailedSuffix + format.Line(oneLine(broke))
 	}
 	if s.cfg.Recorded != nil {
@@ -299,12 +299,12 @@ func (s *stress) cell(ctx context.Context, p pair, clock *record.Clock, seed uin
 }
 
 // noticed returns an error as a violation of the operations that have not
-// returned.
-func noticed(err *brokenError, h *history.History) *check.Violation {
+// returned. For an engine, the text names none of them, because they are its adapter's.
+func noticed(err *brokenError, h *history.History, engine bool) *check.Violation {
 	v := &check.Violation{Manager: h.Manager, Clock: h.Clock.String(), Text: oneLine(err)}
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.IsPending() {
-			if len(v.Ops) == 0 {
+			if len(v.Ops) == 0 && !engine {
 				v.Text += fmt.Sprintf("; worker %d has not returned from %v", o.Worker, o)
 			}
 			v.Ops = append(v.Ops, check.Operation{Index: i, Worker: int(o.Worker), Call: o.Call, Text: o.String()})

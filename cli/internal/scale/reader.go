@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/calllog"
 	"xidlab/internal/horizon"
 )
 
@@ -42,6 +43,16 @@ func (s *session) startRead() *reader {
 	return r
 }
 
+// csn is the timestamp of an engine's reader.
+func (r *reader) csn() uint64 {
+	_, _, _, _, csn := r.snap.Parts()
+	return csn
+}
+
+func broken(p calllog.Promise, got, other uint64) *calllog.Failure {
+	return &calllog.Failure{Promise: p, Got: got, Other: other}
+}
+
 // watch looks a row up now, and at each reread. v may be nil.
 func (r *reader) watch(v *version) {
 	if visible, ok := r.lookup(v); ok {
@@ -52,8 +63,9 @@ func (r *reader) watch(v *version) {
 func (r *reader) reread() {
 	for _, a := range r.answers {
 		if visible, ok := r.lookup(a.version); ok && visible != a.visible {
-			r.fail("a reader's answer for a row has changed; " +
-				"look for a commit that is published before it has been applied, or before an earlier one")
+			r.fail("a reader's answer for a row has changed; "+
+				"look for a commit that is published before it has been applied, or before an earlier one",
+				broken(calllog.SeesOnlyApplied, r.csn(), a.stamp()))
 		}
 	}
 }
@@ -76,14 +88,16 @@ func (r *reader) lookup(v *version) (visible, ok bool) {
 	switch h := core.Xid(r.highestHorizon.Load()); {
 	case errors.Is(err, core.ErrTooOld) && r.horizon == nil: // the snapshot is not registered
 	case err != nil:
-		r.fail("a lookup through a live guard failed: " + err.Error())
+		r.fail("a lookup through a live guard failed: "+err.Error(), nil)
 	case !visible && returned != 0 && returned <= r.lastReturned:
-		r.fail(fmt.Sprintf("a reader misses the commit of %d, which returned before the reader began", v.mark))
+		r.fail(fmt.Sprintf("a reader misses the commit of %d, which returned before the reader began", v.mark),
+			broken(calllog.SeesReturned, r.csn(), uint64(v.mark)))
 	case visible && (called == 0 || called > r.lastCalled):
-		r.fail(fmt.Sprintf("a reader sees %d, whose commit was not called before the reader began", v.mark))
+		r.fail(fmt.Sprintf("a reader sees %d, whose commit was not called before the reader began", v.mark),
+			broken(calllog.SeesOnlyCalled, uint64(v.mark), r.csn()))
 	case !visible && v.mark < h:
 		r.fail(fmt.Sprintf("the horizon %d is above %d, which is invisible to an open reader; %s",
-			h, v.mark, horizon.TooHigh))
+			h, v.mark, horizon.TooHigh), broken(calllog.KeepsOpenReader, uint64(h)-1, r.csn()))
 	}
 	return visible, err == nil
 }
@@ -93,13 +107,14 @@ func (r *reader) vacuum() {
 	if r.horizon != nil {
 		r.highestHorizon.raise(int64(min(r.horizon(), core.MaxXid+1)))
 	}
-	_, _, _, _, csn := r.snap.Parts()
+	csn := r.csn()
 	if q := core.SequencerOf(r.manager); q != nil && q.OldestCSN() > csn {
-		r.fail(fmt.Sprintf("OldestCSN is above an open reader's CSN %d; %s", csn, horizon.TooHigh))
+		r.fail(fmt.Sprintf("OldestCSN is above an open reader's CSN %d; %s", csn, horizon.TooHigh), nil)
 	}
 	if l := core.GuardListerOf(r.manager); l != nil {
 		if csns, from := l.GuardCSNs(); csn < from && !slices.Contains(csns, csn) {
-			r.fail(fmt.Sprintf("GuardCSNs lacks an open reader's CSN %d, so vacuum would remove its versions", csn))
+			r.fail(fmt.Sprintf("GuardCSNs lacks an open reader's CSN %d, so vacuum would remove its versions", csn),
+				&calllog.Failure{Promise: calllog.ListsOpenReader, List: csns, Got: from, Other: csn})
 		}
 	}
 }
@@ -113,6 +128,6 @@ func (p *phase) checkIdle() {
 	if h := p.horizon(); h <= mark {
 		p.report(finding{kind: lagging, text: fmt.Sprintf(
 			"the horizon %d is not above the commit of %d, although all sessions are closed; %s",
-			h, mark, horizon.TooLow)})
+			h, mark, horizon.TooLow), inEngine: broken(calllog.ReachesLatest, uint64(h)-1, uint64(mark))})
 	}
 }

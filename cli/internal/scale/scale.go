@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/internal/calllog"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/stack"
 )
@@ -34,8 +35,14 @@ type Result struct {
 	Age              int // the commits that the oldest reader has outlasted
 
 	Violation string // its first line has the cause; "" if there is none
-	Blocked   bool   // a call has not returned
-	Warning   string // why there were fewer workers, if the manager has a limit that it does not declare
+	Where     string // the phase of the violation, such as "with 256 workers"
+
+	// Failure is the violation in the calls of an engine with commit timestamps, or nil if there is none. Of
+	// any other manager, it tells only whether the violation is a lag.
+	Failure *calllog.Failure
+
+	Blocked bool   // a call has not returned
+	Warning string // why there were fewer workers, if the manager has a limit that it does not declare
 }
 
 // A manager may have fixed tables of these sizes, and cannot declare them. It may refuse a further session or guard.
@@ -62,6 +69,7 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 	}
 	if found.kind != nothing {
 		r.Violation, r.Blocked = where+": "+found.text+found.frames, found.kind == stuck
+		r.Where, r.Failure = where, cmp.Or(found.inEngine, &calllog.Failure{Promise: calllog.Returns, Text: found.text + found.frames})
 	}
 	return r
 }
@@ -70,6 +78,7 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 type finding struct {
 	kind         kind
 	text, frames string
+	inEngine     *calllog.Failure // or nil if text says the same
 }
 
 // The kinds are in the order of their severity.
@@ -163,12 +172,14 @@ func (p *phase) report(f finding) {
 	p.end()
 }
 
-func (p *phase) fail(text string) { p.report(finding{kind: unsafe, text: text}) }
+func (p *phase) fail(text string, inEngine *calllog.Failure) {
+	p.report(finding{kind: unsafe, text: text, inEngine: inEngine})
+}
 
 // catch is deferred by each goroutine.
 func (p *phase) catch() {
 	if cause := recover(); cause != nil {
-		p.report(finding{unsafe, fmt.Sprint("panic: ", cause), stack.Current().Own().Lines()})
+		p.report(finding{kind: unsafe, text: fmt.Sprint("panic: ", cause), frames: stack.Current().Own().Lines()})
 	}
 }
 

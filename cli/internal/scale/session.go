@@ -15,6 +15,12 @@ type version struct {
 	called, returned atomic.Int64 // its Commit's places in the counters of the phase; 0 until then
 }
 
+func (v *version) stamp() uint64 {
+	v.latch.Lock()
+	defer v.latch.Unlock()
+	return uint64(v.mark)
+}
+
 // A session does a store's duties around the calls of the manager's session.
 type session struct {
 	core.Session

@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"xidlab/core"
-	"xidlab/core/timestamp"
 	"xidlab/harness"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/calllog"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/parameter"
@@ -160,15 +160,12 @@ func tryNew(v variants.Variant) (mistakes []string, err error) {
 	return mistypedMethods(a.Type()), nil
 }
 
-// An adapter is a result of timestamp.Adapt.
-type adapter interface{ Adapted() timestamp.Engine }
-
 // designOf returns the value that a user's New has returned.
 func designOf(m core.Manager) reflect.Value {
+	if e := calllog.EngineOf(m); e != nil {
+		return reflect.ValueOf(e)
+	}
 	if only, ok := core.AsSessionsOnly(m); ok {
-		if a, ok := only.Design.(adapter); ok {
-			return reflect.ValueOf(a.Adapted())
-		}
 		return reflect.ValueOf(only.Design)
 	}
 	return reflect.ValueOf(m)
@@ -176,11 +173,7 @@ func designOf(m core.Manager) reflect.Value {
 
 // HasTimestamps reports whether v is an engine with commit timestamps and no xids.
 func HasTimestamps(v variants.Variant) bool {
-	return v.New != nil && lifecycle.Ask(v.New, func(m core.Manager) bool {
-		only, _ := core.AsSessionsOnly(m)
-		_, ok := only.Design.(adapter)
-		return ok
-	})
+	return v.New != nil && lifecycle.Ask(v.New, calllog.EngineOf) != nil
 }
 
 // SessionsOnly reports whether v has no plain calls. It is false for a design of -with that is not compiled in.

@@ -171,7 +171,9 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	}
 	lacks := map[string][]string{} // asked first: New may block once a manager has
 	gaps := map[string][]string{}
+	var checks []*Subject
 	for _, s := range subjects {
+		checks = append(checks, NewSubject(inv, s))
 		lacks[s.Name], gaps[s.Name] = lifecycle.Ask(s.New, coretest.Lacks), lifecycle.Ask(s.New, unchecked)
 		if f.Trace != "" && base.SessionsOnly(s) {
 			gaps[s.Name] = append(gaps[s.Name], "any savepoints and SSI of the trace")
@@ -184,7 +186,12 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 		}
 	}
 	scaled, workers := scaleResults{}, scaleWorkers(f, cfg)
-	suite := Conformance(ctx, inv, subjects)
+	suite := conformance{}
+	for i, s := range subjects {
+		if r := checks[i].Conformance(ctx); r != nil {
+			suite[s.Name] = r
+		}
+	}
 	defer sched.Perturb(f.Seed)() // in a sim build only it does something
 
 	began := time.Now()
@@ -194,6 +201,7 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	for i, s := range subjects {
 		if err != nil || suite.blocked(s.Name) { // a failure in the suite is reported even so
 			reports = append(reports, new(stress.Report))
+			checks[i].Conclude(ctx)
 			continue
 		}
 		cfg.Name, cfg.Manager = s.Name, eitherSize(s)
@@ -207,17 +215,16 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 			cfg.Recorded = saveInto(f.recordings)
 		}
 		var rep *stress.Report
-		rep, err = inv.Stress(ctx, *cfg)
+		rep, err = checks[i].Record(ctx, *cfg)
 		reports = append(reports, rep)
-		if rep.Violation != nil {
-			show.Clear()
-			unwritten = exit.Join(unwritten, WriteViolation(inv, f.out, rep.Violation))
+		if show.Clear(); rep.Violation != nil {
+			unwritten = exit.Join(unwritten, checks[i].WriteViolation(f.out, rep))
 		}
 		if err == nil && workers > 0 {
-			show.Clear()
-			scaled[s.Name] = Scale(ctx, inv, s, workers, scaleBudget, rep)
+			scaled[s.Name] = checks[i].Scale(ctx, workers, scaleBudget, rep)
 			err = ctx.Err()
 		}
+		checks[i].Conclude(ctx)
 		if err != nil && len(suite) == 0 {
 			break
 		}

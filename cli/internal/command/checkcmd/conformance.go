@@ -1,15 +1,11 @@
 package checkcmd
 
 import (
-	"context"
 	"fmt"
 	"time"
 
-	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/render"
 	"xidlab/core/coretest"
 	"xidlab/harness/evidence"
-	"xidlab/variants"
 )
 
 // ConformanceTimeout is how long one check may take before the manager counts as blocked.
@@ -17,23 +13,6 @@ const ConformanceTimeout = time.Minute
 
 // conformance holds the results of the conformance suite by variant.
 type conformance map[string]*coretest.Report
-
-// Conformance runs the suite on the user's variants; go test does for the built-in ones.
-func Conformance(ctx context.Context, inv *base.Invocation, subjects []variants.Variant) conformance {
-	all := conformance{}
-	for _, v := range subjects {
-		if base.BuiltIn(v) || !base.HasVariant(inv.Variants, v.Name) { // or a mutant
-			continue
-		}
-		show := render.NewProgress(inv.Log)
-		show.Say(v.Name + ": conformance suite")
-		r := coretest.Run(ctx, v.New, ConformanceTimeout)
-		show.Clear()
-		render.Conformance(inv.Out, v.Name, r)
-		all[v.Name] = r
-	}
-	return all
-}
 
 func (c conformance) failed(variant string) bool {
 	return c[variant] != nil && len(c[variant].Failures) > 0

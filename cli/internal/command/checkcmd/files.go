@@ -168,12 +168,6 @@ func saveInto(dir string) func(stress.Cell, *history.History) error {
 	}
 }
 
-// WriteViolation shows a violation and writes it, with its recording.
-func WriteViolation(inv *base.Invocation, dir string, v *stress.Violation) error {
-	fmt.Fprintf(inv.Out, "%v:\n", v.Cell)
-	return writeProof(inv, dir, baseName(v.Cell), v.Proof, v.History)
-}
-
 // writeProof shows a proof and writes it as JSON and as a page, and the history
 // that it is about, if that is no file yet. What is shown is shown even if nothing
 // can be written.

@@ -24,9 +24,7 @@ const StoreWorkers = 256
 // ScaleBudget returns the part of a variant's time that the scale check gets.
 func ScaleBudget(all time.Duration) time.Duration { return all / 5 }
 
-// Scale runs the scale check after the histories, and prints its violation. It also runs briefly after a violation
-// in those, because that may be a mere lag which hides a worse bug. It does not run after a blocked call.
-func Scale(
+func runScale(
 	ctx context.Context, inv *base.Invocation, v variants.Variant, workers int, budget time.Duration,
 	after *stress.Report,
 ) scale.Result {

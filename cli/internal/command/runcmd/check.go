@@ -46,34 +46,36 @@ func (s *stagedRun) check(ctx context.Context) error {
 	return nil
 }
 
-func (s *stagedRun) checkVariant(ctx context.Context, v variants.Variant, cfg stress.Config, show *render.Progress) (result.Check, error) {
+func (s *stagedRun) checkVariant(ctx context.Context, v variants.Variant, cfg stress.Config, show *render.Progress) (c result.Check, err error) {
 	logged := *s.Invocation
 	logged.Out = s.Log // standard output is for the results
 	c, dir := result.Check{Variant: v.Name}, base.PlotBase(s.rec.JSONPath())+"-violations"
-	suite := checkcmd.Conformance(ctx, &logged, []variants.Variant{v})[v.Name]
+	subject := checkcmd.NewSubject(&logged, v)
+	defer func() { c.Violation = cmp.Or(subject.Conclude(ctx), c.Violation) }()
+	suite := subject.Conformance(ctx)
 	if suite != nil {
 		if c.Conformance, c.Blocked = suite.Passed, suite.Blocked; len(suite.Failures) > 0 {
 			c.Violation = "the conformance suite fails at " + suite.Failures[0].Check
 			file := strings.ReplaceAll(v.Name, "/", "-") + "-conformance.txt"
-			if err := saveFailures(s.Log, filepath.Join(dir, file), suite); err != nil || c.Blocked {
+			if err := saveFailures(subject, filepath.Join(dir, file), suite); err != nil || c.Blocked {
 				return c, err
 			}
 		}
 	}
 	scaleBudget := checkcmd.ScaleBudget(cfg.Budget)
 	cfg.Budget -= scaleBudget
-	rep, err := s.Stress(ctx, cfg)
+	rep, err := subject.Record(ctx, cfg)
 	show.Clear()
 	c.Operations, c.Vacuous = rep.Ops, rep.Idle()
 	if found := rep.Violation; found != nil {
 		c.Violation = found.Proof.Text
 		c.Blocked = checkcmd.Blocked(rep)
-		err = cmp.Or(err, checkcmd.WriteViolation(&logged, dir, found))
+		err = cmp.Or(err, subject.WriteViolation(dir, rep))
 	}
 	if err != nil {
 		return c, err
 	}
-	scaled := checkcmd.Scale(ctx, &logged, v, s.plan.mostWorkers(), scaleBudget, rep)
+	scaled := subject.Scale(ctx, s.plan.mostWorkers(), scaleBudget, rep)
 	c.Workers, c.Readers, c.ReaderAge = scaled.Workers, scaled.Readers, scaled.Age
 	cause, _, _ := strings.Cut(scaled.Violation, "\n")
 	c.Violation, c.Blocked = cmp.Or(c.Violation, cause), c.Blocked || scaled.Blocked
@@ -94,7 +96,7 @@ func (p *runPlan) mostWorkers() int {
 	return n
 }
 
-func saveFailures(log io.Writer, path string, suite *coretest.Report) error {
+func saveFailures(subject *checkcmd.Subject, path string, suite *coretest.Report) error {
 	err := base.WriteFileAll(path, func(w io.Writer) error {
 		for _, f := range suite.Failures {
 			if _, err := fmt.Fprintf(w, "FAIL %s\n%s\n\n", f.Check, f.Text); err != nil {
@@ -104,7 +106,8 @@ func saveFailures(log io.Writer, path string, suite *coretest.Report) error {
 		return nil
 	})
 	if err == nil {
-		fmt.Fprintf(log, "  %s has the failures\n\n", path)
+		fmt.Fprintf(subject.Out, "  %s has the failures\n\n", path)
+		subject.Saved(path)
 	}
 	return err
 }

@@ -1,0 +1,96 @@
+package checkcmd
+
+import (
+	"context"
+	"io"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"xidlab/cli/internal/render"
+	"xidlab/core"
+	"xidlab/internal/calllog"
+)
+
+// tryLag repeats the checks of a manager with only sessions as if it had declared a lagging horizon. It returns the
+// advice to declare that only if they pass. A horizon that is too low is often the first symptom of a worse bug, so
+// the failures of this run join the findings.
+func (s *Subject) tryLag(ctx context.Context) (advice string) {
+	var stuck atomic.Bool
+	declare := func(open func() core.Manager) func() core.Manager {
+		return func() core.Manager {
+			only, _ := core.AsSessionsOnly(open())
+			return core.SessionsOnly{Design: declared{calllog.New(only, nil), &stuck}}
+		}
+	}
+	quiet, v, cfg := *s.Invocation, s.variant, s.cfg
+	quiet.Out, v.New, cfg.Recorded, cfg.Progress = io.Discard, declare(v.New), nil, nil
+	trial := NewSubject(&quiet, v)
+	trial.conformance(ctx)
+	if !trial.failed && cfg.Manager != nil {
+		show := render.NewProgress(s.Log)
+		cfg.Manager, cfg.Name, cfg.Progress = declare(cfg.Manager), v.Name+" with a declared lag", show.Part(0, 1, cfg.Budget)
+		rep, err := trial.Record(ctx, cfg)
+		if show.Clear(); err != nil || rep.Idle() && !trial.failed {
+			return ""
+		}
+		if s.workers > 0 {
+			trial.Scale(ctx, s.workers, s.scaling, rep)
+		}
+	}
+	for _, f := range slices.DeleteFunc(trial.findings, func(f render.Finding) bool { return f.Failure.Promise.OnlyLag() }) {
+		f.By += ", in a second run that allowed a lag"
+		s.findings = append(s.findings, f)
+	}
+	switch {
+	case ctx.Err() != nil:
+		return ""
+	case trial.failed:
+		return "This is no mere lag: the checks also fail if they allow one."
+	case stuck.Load():
+		return "This is no mere lag: further commits did not make up for it."
+	}
+	return "The same checks pass if they allow a lag. If it lags by design, add the method HorizonLags() bool, " +
+		"and run xbench explore too."
+}
+
+// A declared manager says that its horizon lags.
+//
+// The checks with threads do not require such a horizon to catch up, so they would pass a reader that is counted for
+// ever. Close therefore makes further commits.
+type declared struct {
+	*calllog.Log
+	stuck *atomic.Bool // the horizon of some manager has not caught up
+}
+
+func (declared) HorizonLags() bool { return true }
+
+// catchUpTime is half of the time for which lifecycle.Close waits.
+var catchUpTime = 5 * time.Second
+
+func (d declared) Close() error {
+	if d.Idle() && !d.stuck.Swap(true) { // it stays set if a call panics or blocks
+		d.stuck.Store(!d.catchesUp())
+	}
+	return d.Log.Close()
+}
+
+// catchesUp reports whether the horizon passes a new commit while further ones follow.
+func (d declared) catchesUp() bool {
+	var mark, first core.Xid
+	s := d.Open(func(_, stamp core.Xid) { mark = stamp })
+	defer s.Close()
+	for began := time.Now(); time.Since(began) < catchUpTime; {
+		mark, _ = s.Begin() // the checks test the results of these calls
+		_, _ = s.Retain()
+		_ = s.Commit()
+		_ = s.Release()
+		if first == core.None {
+			first = mark
+		}
+		if d.Horizon() > first {
+			return true
+		}
+	}
+	return false
+}

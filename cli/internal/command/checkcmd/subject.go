@@ -1,0 +1,206 @@
+package checkcmd
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/render"
+	"xidlab/cli/internal/scale"
+	"xidlab/core"
+	"xidlab/core/coretest"
+	"xidlab/harness/stress"
+	"xidlab/internal/calllog"
+	"xidlab/internal/lifecycle"
+	"xidlab/variants"
+)
+
+// A Subject runs the three checks on one variant: the conformance suite, recorded threads and the scale check.
+//
+// The checks of an engine with commit timestamps print nothing until [Subject.Conclude]. If they have failed, that
+// prints the gravest failure in the engine's own calls instead.
+type Subject struct {
+	*base.Invocation // its Out is held for an engine
+	variant          variants.Variant
+	sessionsOnly     bool
+	lags             bool
+
+	engine *render.Engine // nil unless the variant is such an engine
+	out    io.Writer
+	held   bytes.Buffer
+
+	cfg      stress.Config // of the recordings
+	workers  int           // of the scale check, or 0
+	scaling  time.Duration
+	failed   bool
+	notOnLag bool // some failure is certainly no mere lag
+	findings []render.Finding
+	saved    []string
+}
+
+// NewSubject must be called before any check, because New may block once a manager has.
+func NewSubject(inv *base.Invocation, v variants.Variant) *Subject {
+	s := &Subject{Invocation: inv, out: inv.Out, variant: v}
+	m := v.New()
+	defer lifecycle.Close(m)
+	_, s.sessionsOnly = core.AsSessionsOnly(m)
+	s.lags = core.HorizonLags(m)
+	if e := calllog.EngineOf(m); e != nil {
+		quiet := *inv
+		quiet.Out = &s.held
+		s.Invocation, s.engine = &quiet, render.NewEngine(v.Name, e)
+	}
+	return s
+}
+
+// logged returns a constructor whose managers have a log, which it passes to opened.
+func logged(open func() core.Manager, now func() int64, opened func(*calllog.Log)) func() core.Manager {
+	return func() core.Manager {
+		only, _ := core.AsSessionsOnly(open())
+		log := calllog.New(only, now)
+		opened(log)
+		return core.SessionsOnly{Design: log}
+	}
+}
+
+// Conformance runs the suite on a user's variant, and otherwise returns nil; go test runs it on the built-in ones.
+func (s *Subject) Conformance(ctx context.Context) *coretest.Report {
+	if base.BuiltIn(s.variant) || !base.HasVariant(s.Variants, s.variant.Name) { // or a mutant
+		return nil
+	}
+	return s.conformance(ctx)
+}
+
+func (s *Subject) conformance(ctx context.Context) *coretest.Report {
+	open, logs := s.variant.New, new(atomic.Pointer[[]*calllog.Log]) // an interrupted check goes on
+	if logs.Store(new([]*calllog.Log)); s.engine != nil {
+		var calls atomic.Int64
+		open = logged(open, func() int64 { return calls.Add(1) }, func(l *calllog.Log) {
+			logs.Store(new(append(slices.Clip(*logs.Load()), l)))
+		})
+	}
+	show := render.NewProgress(s.Log)
+	show.Say(s.variant.Name + ": conformance suite")
+	r := coretest.Run(ctx, open, ConformanceTimeout)
+	show.Clear()
+	render.Conformance(s.Out, s.variant.Name, r)
+	if n := len(r.Failures); n > 0 {
+		blocked := ""
+		if r.Blocked {
+			blocked = r.Failures[n-1].Text
+		}
+		by := fmt.Sprintf("the conformance suite, with one thread (%d of %d checks failed)", n, n+r.Passed+len(r.Warnings))
+		s.fail(render.Finding{By: by}, *logs.Load(), blocked)
+	}
+	return r
+}
+
+// Record checks the calls of real threads.
+func (s *Subject) Record(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
+	s.cfg = cfg
+	var latest *calllog.Log
+	var horizons stress.Coverage // a history does not record those of a manager with only sessions
+	began := time.Now()
+	if s.sessionsOnly {
+		cfg.Manager = logged(cfg.Manager, func() int64 { return 1 + int64(time.Since(began)) }, func(l *calllog.Log) {
+			horizons.Add(horizonCoverage(latest))
+			latest = l
+		})
+	}
+	rep, err := s.Stress(ctx, cfg)
+	rep.Coverage.Add(horizons)
+	rep.Coverage.Add(horizonCoverage(latest))
+	if v := rep.Violation; v != nil {
+		var logs []*calllog.Log
+		if latest != nil {
+			logs = append(logs, latest)
+		}
+		blocked := ""
+		if Blocked(rep) {
+			blocked = v.Proof.Text
+		}
+		s.notOnLag = s.notOnLag || len(v.Proof.Ops) > 0 // no history of a manager with only sessions has a horizon
+		s.fail(render.Finding{By: fmt.Sprintf("real threads (%s, %v)", v.Load, v.Mode), Threads: true}, logs, blocked)
+	}
+	return rep, err
+}
+
+// WriteViolation shows the violation of a recording, and writes both to dir.
+func (s *Subject) WriteViolation(dir string, rep *stress.Report) error {
+	v := rep.Violation
+	fmt.Fprintf(s.Out, "%v:\n", v.Cell)
+	err := writeProof(s.Invocation, dir, baseName(v.Cell), v.Proof, v.History)
+	if err == nil {
+		s.Saved(filepath.Join(dir, baseName(v.Cell)) + ".history, .json and .html")
+	}
+	return err
+}
+
+// Saved takes note of files that a check has written.
+func (s *Subject) Saved(files string) { s.saved = append(s.saved, files) }
+
+// Scale runs the scale check after the histories, and prints its violation. It also runs briefly after a violation
+// in those, because that may be a mere lag which hides a worse bug. It does not run after a blocked call.
+func (s *Subject) Scale(ctx context.Context, workers int, budget time.Duration, after *stress.Report) scale.Result {
+	s.workers, s.scaling = workers, budget
+	r := runScale(ctx, s.Invocation, s.variant, workers, budget, after)
+	if r.Failure != nil {
+		s.fail(render.Finding{By: "the scale check " + r.Where, Failure: r.Failure}, nil, "")
+	}
+	return r
+}
+
+// fail takes note of a failed check, and looks for its cause in the logs of that check. blocked describes the calls
+// that have not returned, or is "".
+func (s *Subject) fail(found render.Finding, logs []*calllog.Log, blocked string) {
+	consider := func(f *calllog.Failure, calls []calllog.Call) {
+		if f != nil && (found.Failure == nil || calllog.Compare(f, found.Failure) < 0) {
+			found.Failure, found.Calls = f, calls
+		}
+	}
+	if s.engine != nil {
+		for _, log := range logs {
+			calls := log.Calls()
+			consider(calllog.Explain(calls, s.lags), calls)
+			consider(log.Panicked(), calls)
+		}
+		for _, log := range logs {
+			if blocked != "" && log.Running() {
+				consider(&calllog.Failure{Promise: calllog.Returns, Text: blocked}, log.Calls())
+			}
+		}
+	}
+	s.failed = true
+	s.notOnLag = s.notOnLag || blocked != "" || found.Failure != nil && !found.Failure.Promise.OnlyLag()
+	if found.Failure != nil {
+		s.findings = append(s.findings, found)
+	}
+}
+
+// Conclude follows the checks. It returns the first line of an engine's failure, or "".
+func (s *Subject) Conclude(ctx context.Context) (failure string) {
+	var advice string
+	if s.failed && s.sessionsOnly && !s.lags && !s.notOnLag && ctx.Err() == nil {
+		advice = s.tryLag(ctx)
+	}
+	if s.engine == nil || len(s.findings) == 0 {
+		_, _ = s.held.WriteTo(s.out) // the command reports a failed write of its output
+		render.Advice(s.out, s.variant.Name, advice)
+		return ""
+	}
+	return s.engine.Failure(s.out, s.findings, advice, s.saved)
+}
+
+// horizonCoverage counts what stress.Coverage counts of the horizons in a history. log may be nil.
+func horizonCoverage(log *calllog.Log) (c stress.Coverage) {
+	if log != nil {
+		c.MetGuard, c.Outlasted = calllog.Horizons(log.Calls())
+	}
+	return c
+}

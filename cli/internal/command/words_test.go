@@ -1,0 +1,148 @@
+package command
+
+import (
+	"context"
+	"regexp"
+	"strings"
+	"testing"
+
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/scale"
+	"xidlab/core"
+	"xidlab/core/timestamp"
+	"xidlab/harness/stress"
+	"xidlab/internal/calllog"
+	"xidlab/internal/test/enginetest"
+	"xidlab/variants"
+)
+
+// A faulty engine changes the results of a correct one.
+type faulty struct {
+	timestamp.Engine
+	bug string
+}
+
+func (e faulty) StartRead() uint64 {
+	if e.bug == "ahead" {
+		return e.Engine.StartRead() + 1
+	}
+	return e.Engine.StartRead()
+}
+
+func (e faulty) EndRead(ts uint64) {
+	switch e.bug {
+	case "ahead":
+		e.Engine.EndRead(ts - 1)
+	case "panics":
+		panic("boom")
+	default:
+		e.Engine.EndRead(ts)
+	}
+}
+
+func (e faulty) Discardable() uint64 {
+	if e.bug == "high" {
+		return e.Engine.Discardable() + 1
+	}
+	return e.Engine.Discardable()
+}
+
+func faultyWith(bug string, o enginetest.Options) variants.Variant {
+	return variants.Variant{Name: "mine", Source: "1", New: func() core.Manager {
+		return core.SessionsOnly{Design: timestamp.Adapt(faulty{calllog.EngineOf(o.New()), bug})}
+	}}
+}
+
+// counted returns an invocation of v whose checks end by count.
+func counted(t *testing.T, v variants.Variant) *invocation {
+	inv := withEngines(t)
+	inv.Variants = append(inv.Variants, v)
+	inv.Stress = func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
+		cfg.Rounds, cfg.Steps, cfg.Interleave = 1, 100, true
+		return stress.Run(ctx, cfg)
+	}
+	inv.Scale = func(ctx context.Context, cfg scale.Config) scale.Result {
+		cfg.Workers, cfg.Commits = 4, 200
+		return scale.Run(ctx, cfg)
+	}
+	return inv
+}
+
+const checkMine = "check -clock counter -gc calm -pinned=false -variant mine"
+
+var adapterWords = regexp.MustCompile(`\d{18}|Horizon|Retain|Snapshot|Lookup|GuardCSNs|mark|safe|panic`)
+
+func TestCheckTellsAFailureInTheEnginesCalls(t *testing.T) {
+	for bug, want := range map[string]string{
+		"high": `^FAIL: Discardable\(\) returned \d, but a reader at timestamp \d is open. Its rows could be removed.\n\n` +
+			`call +line\n(?s).*StartRead\(\) = \d  \(!\) +words_test.go:\d+\n.*Discardable\(\) = \d  \(!\) .*conformance suite`,
+		"ahead":  `^FAIL: Commit called apply\(1\), but a reader already had timestamp 1`,
+		"panics": `^FAIL: EndRead panicked: boom\n  in command.faulty.EndRead \(words_test.go:\d+\)`,
+	} {
+		inv := counted(t, faultyWith(bug, enginetest.Options{}))
+		out := inv.says(t, checkMine, exit.Failed, "saved violations/mine-")
+		if !regexp.MustCompile(want).MatchString(out) || bug != "panics" && adapterWords.MatchString(out) {
+			t.Errorf("%s:\n%s", bug, out)
+		}
+		sentence, _, _ := strings.Cut(strings.TrimPrefix(out, "FAIL: "), "\n")
+		const run = oneSample + "-plots=false -check -workload session-txn -variant mine"
+		_, out, log := inv.capture(t.Context(), strings.Fields(run)...)
+		contains(t, log, "contract violation by mine: "+sentence)
+		if contains(t, log, "FAIL: "+sentence, "conformance.txt"); bug != "panics" && adapterWords.MatchString(out+log) {
+			t.Errorf("run, %s:\n%s%s", bug, out, log)
+		}
+	}
+}
+
+// An undeclared design hides the method HorizonLags of an engine, and that it is one.
+type undeclared struct{ core.SessionManager }
+
+func TestLagIsSuggestedOnlyIfItPasses(t *testing.T) {
+	lagging := enginetest.Options{Lags: true}
+	design := variants.Variant{Name: "mine", New: func() core.Manager {
+		return core.SessionsOnly{Design: undeclared{lagging.New().(core.SessionsOnly).Design}}
+	}}
+	for _, v := range []variants.Variant{faultyWith("", lagging), design} {
+		counted(t, v).says(t, checkMine, exit.Failed, "The same checks pass if they allow a lag", "HorizonLags() bool")
+
+		inv := counted(t, v) // only the second run meets the worse bug
+		inv.Scale = func(_ context.Context, cfg scale.Config) (r scale.Result) {
+			if core.HorizonLags(cfg.New()) {
+				r.Violation, r.Where, r.Failure = "wrong", "with 4 workers", &calllog.Failure{Got: 2, Other: 1}
+			}
+			return r
+		}
+		out := inv.says(t, checkMine, exit.Failed)
+		if adapterWords.MatchString(out) && v.Source != "" || strings.Contains(out, "HorizonLags") || strings.Contains(out, "safe") {
+			t.Errorf("got:\n%s", out)
+		}
+		if v.Source == "" {
+			contains(t, out, "mine: This is no mere lag")
+		} else {
+			contains(t, out, "FAIL: Discardable() returned 2, but a reader at timestamp 1 is open", "in a second run", "\nalso ")
+		}
+	}
+}
+
+func TestNoSecondRunAfterAWorseFailure(t *testing.T) {
+	inv, runs := counted(t, faultyWith("high", enginetest.Options{})), 0
+	opened := inv.Variants[1].New
+	inv.Variants[1].New = func() core.Manager { runs++; return opened() }
+	whole, before := inv.Stress, 0
+	inv.Stress = func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
+		defer func() { before = runs }()
+		return whole(ctx, cfg)
+	}
+	inv.Scale = func(context.Context, scale.Config) (none scale.Result) { return none }
+	if inv.says(t, checkMine, exit.Failed); runs != before {
+		t.Errorf("%d managers were opened after the last check", runs-before)
+	}
+}
+
+func TestCheckCountsTheHorizonsOfSessions(t *testing.T) {
+	inv := counted(t, faultyWith("", enginetest.Options{}))
+	out := inv.says(t, checkMine, exit.OK, "mine: conformance suite: 5 passed", "PASS")
+	if !regexp.MustCompile(`\n +mine .* % +\S+ +\d+ +0 +0 +0 +[1-9]\d* `).MatchString(out) {
+		t.Errorf("want guards that have outlasted a horizon:\n%s", out)
+	}
+}
