@@ -175,7 +175,8 @@ func (t traits) had(set core.XidSet, known []core.Xid) core.XidSet {
 
 func traitsOf(m core.Manager) traits {
 	_, only := core.AsSessionsOnly(m)
-	return traits{m.Ordered(), core.Collapses(m), core.HorizonLags(m), capabilitiesOf(m), only, calllog.EngineOf(m) != nil}
+	engine := calllog.EngineOf(m) != nil
+	return traits{m.Ordered(), core.Collapses(m), core.HorizonLags(m), capabilitiesOf(m), only, engine}
 }
 
 func capabilitiesOf(m core.Manager) (c capability) {

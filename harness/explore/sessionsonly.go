@@ -61,7 +61,7 @@ func (s *script) exceedsSlots(limit int) bool {
 	return limit > 1 && len(sessions) > max(limit, 3)
 }
 
-const threeOpen = "x=c.Begin y=d.Begin z=e.Begin; "
+const threeCommitters = "x=c.Begin y=d.Begin z=e.Begin; c.Commit(x) || d.Commit(y) || e.Commit(z)"
 
 // sessionsOnlyPrograms run on every manager. They ask their guards in the end too, after every horizon.
 var sessionsOnlyPrograms = []Program{
@@ -94,10 +94,11 @@ var sessionsOnlyPrograms = []Program{
 	{Name: "only-reuse", Text: "x=c.Begin w=c.Retain(x); c.Commit(x) c.Close(w) || g=d.Retain y=d.Begin Includes(g, x) d.Commit(y) OldestRequired; Includes(g, x) Includes(g, y)",
 		About: "a new session takes over the slot of a closed one, and misreads that session's commits"},
 
-	{Name: "only-third", Text: threeOpen + "c.Commit(x) || d.Commit(y) || e.Commit(z) g=e.Retain Includes(g, z)",
+	{Name: "only-third", Text: threeCommitters + " g=e.Retain Includes(g, z)",
 		About: "a commit that waits for two earlier ones returns when the first of them is published"},
-	{Name: "only-gap", Text: threeOpen + "c.Commit(x) || d.Commit(y) || e.Commit(z) g=e.Retain Includes(g, x) Includes(g, y); Includes(g, x) Includes(g, y)",
+	{Name: "only-gap", Text: threeCommitters + " g=e.Retain Includes(g, x) Includes(g, y); " +
+		"Includes(g, x) Includes(g, y)",
 		About: "the first commit of three publishes the third, although the second is not applied"},
-	{Name: "only-queued", Text: threeOpen + "c.Commit(x) || d.Commit(y) || e.Commit(z); g=e.Retain Includes(g, x) Includes(g, y) Includes(g, z)",
+	{Name: "only-queued", Text: threeCommitters + "; g=e.Retain Includes(g, x) Includes(g, y) Includes(g, z)",
 		About: "of two commits that wait behind a third, one is never woken or never published"},
 }

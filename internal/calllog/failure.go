@@ -66,15 +66,20 @@ func (f *Failure) String() string {
 	case ListsLaterReader:
 		return say("ListReaders() returned %s, but a reader then got timestamp %d. %s", list, f.Other, removed)
 	case SeesReturned:
-		return say("StartRead() returned %s after the Commit at %d had returned. The reader misses that commit.", got, f.Other)
+		return say("StartRead() returned %s after the Commit at %d had returned. The reader misses that commit.",
+			got, f.Other)
 	case SeesOnlyApplied:
-		return say("StartRead() returned %s before apply(%d) had returned. The reader could see half a commit.", got, f.Other)
+		return say("StartRead() returned %s before apply(%d) had returned. The reader could see half a commit.",
+			got, f.Other)
 	case SeesOnlyCalled:
-		return say("Commit called apply(%s), but a reader already had timestamp %d. That reader's rows change.", got, f.Other)
+		return say("Commit called apply(%s), but a reader already had timestamp %d. That reader's rows change.",
+			got, f.Other)
 	case ReadsAscend:
-		return say("StartRead() returned %s after another had returned %d. The later reader misses a commit.", got, f.Other)
+		return say("StartRead() returned %s after another had returned %d. The later reader misses a commit.",
+			got, f.Other)
 	case CommitsAscend:
-		return say("Commit called apply(%s) after the Commit at %d had returned. The newer rows look older.", got, f.Other)
+		return say("Commit called apply(%s) after the Commit at %d had returned. The newer rows look older.",
+			got, f.Other)
 	case NewList:
 		return say("ListReaders() returned %s, and the slice changed later. Return a new slice each time.", list)
 	case ListsNoEnded:

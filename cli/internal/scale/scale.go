@@ -69,7 +69,8 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 	}
 	if found.kind != nothing {
 		r.Violation, r.Blocked = where+": "+found.text+found.frames, found.kind == stuck
-		r.Where, r.Failure = where, cmp.Or(found.inEngine, &calllog.Failure{Promise: calllog.Returns, Text: found.text + found.frames})
+		asItIs := &calllog.Failure{Promise: calllog.Returns, Text: found.text + found.frames}
+		r.Where, r.Failure = where, cmp.Or(found.inEngine, asItIs)
 	}
 	return r
 }

@@ -3,7 +3,6 @@ package checkcmd
 import (
 	"context"
 	"io"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -24,12 +23,13 @@ func (s *Subject) tryLag(ctx context.Context) (advice string) {
 		}
 	}
 	quiet, v, cfg := *s.Invocation, s.variant, s.cfg
-	quiet.Out, v.New, cfg.Recorded, cfg.Progress = io.Discard, declare(v.New), nil, nil
+	quiet.Out, v.New, cfg.Recorded = io.Discard, declare(v.New), nil
 	trial := NewSubject(&quiet, v)
 	trial.conformance(ctx)
 	if !trial.failed && cfg.Manager != nil {
 		show := render.NewProgress(s.Log)
-		cfg.Manager, cfg.Name, cfg.Progress = declare(cfg.Manager), v.Name+" with a declared lag", show.Part(0, 1, cfg.Budget)
+		cfg.Manager, cfg.Name = declare(cfg.Manager), v.Name+" with a declared lag"
+		cfg.Progress = show.Part(0, 1, cfg.Budget)
 		rep, err := trial.Record(ctx, cfg)
 		if show.Clear(); err != nil || rep.Idle() && !trial.failed {
 			return ""
@@ -38,9 +38,11 @@ func (s *Subject) tryLag(ctx context.Context) (advice string) {
 			trial.Scale(ctx, s.workers, s.scaling, rep)
 		}
 	}
-	for _, f := range slices.DeleteFunc(trial.findings, func(f render.Finding) bool { return f.Failure.Promise.OnlyLag() }) {
-		f.By += ", in a second run that allowed a lag"
-		s.findings = append(s.findings, f)
+	for _, f := range trial.findings {
+		if !f.Failure.Promise.OnlyLag() {
+			f.By += ", in a second run that allowed a lag"
+			s.findings = append(s.findings, f)
+		}
 	}
 	switch {
 	case ctx.Err() != nil:
@@ -66,7 +68,7 @@ type declared struct {
 func (declared) HorizonLags() bool { return true }
 
 // catchUpTime is half of the time for which lifecycle.Close waits.
-var catchUpTime = 5 * time.Second
+const catchUpTime = 5 * time.Second
 
 func (d declared) Close() error {
 	if d.Idle() && !d.stuck.Swap(true) { // it stays set if a call panics or blocks

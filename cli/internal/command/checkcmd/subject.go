@@ -95,7 +95,8 @@ func (s *Subject) conformance(ctx context.Context) *coretest.Report {
 		if r.Blocked {
 			blocked = r.Failures[n-1].Text
 		}
-		by := fmt.Sprintf("the conformance suite, with one thread (%d of %d checks failed)", n, n+r.Passed+len(r.Warnings))
+		ran := n + r.Passed + len(r.Warnings)
+		by := fmt.Sprintf("the conformance suite, with one thread (%d of %d checks failed)", n, ran)
 		s.fail(render.Finding{By: by}, *logs.Load(), blocked)
 	}
 	return r

@@ -46,7 +46,9 @@ func (s *stagedRun) check(ctx context.Context) error {
 	return nil
 }
 
-func (s *stagedRun) checkVariant(ctx context.Context, v variants.Variant, cfg stress.Config, show *render.Progress) (c result.Check, err error) {
+func (s *stagedRun) checkVariant(
+	ctx context.Context, v variants.Variant, cfg stress.Config, show *render.Progress,
+) (c result.Check, err error) {
 	logged := *s.Invocation
 	logged.Out = s.Log // standard output is for the results
 	c, dir := result.Check{Variant: v.Name}, base.PlotBase(s.rec.JSONPath())+"-violations"
