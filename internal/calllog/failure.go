@@ -42,6 +42,8 @@ type Failure struct {
 	Further int      // for Advances, the calls during which Discardable stayed behind
 	Text    string   // for Protocol and Returns; any lines after the first are frames
 
+	Returned bool // for Protocol: the engine's method has returned, although the log's call has not
+
 	// Calls show the failure, and the first is the blamed one. There may be none.
 	Calls []Call
 }
@@ -107,8 +109,11 @@ func (f *Failure) Hint() string {
 // Blames reports whether c is one of the calls that show the failure.
 func (f *Failure) Blames(c Call) bool { return slices.Contains(f.Calls, c) }
 
-// End returns the time by which the calls have shown the failure.
+// End returns the time by which the calls have shown the failure. It is Never if one of them has panicked or blocked.
 func (f *Failure) End() (end int64) {
+	if f.Promise == Protocol || f.Promise == Returns {
+		return Never
+	}
 	for _, c := range f.Calls {
 		if c.Returned != Never && (c.Method != Commit || f.Promise == SeesReturned || f.Promise.OnlyLag()) {
 			end = max(end, c.Returned)

@@ -100,7 +100,7 @@ func (e entry) returned(ts uint64, refusal error) {
 }
 
 // notePanic is deferred by each call. The new panic has the frames of the first one.
-func (l *Log) notePanic(in Method) {
+func (e entry) notePanic(in Method) {
 	p := recover()
 	if p == nil {
 		return
@@ -108,11 +108,12 @@ func (l *Log) notePanic(in Method) {
 	s := stack.Current()
 	f := &Failure{Promise: Returns, Text: fmt.Sprintf("%v panicked: %v%s", in, p, s.Own().Lines())}
 	if at, _ := s.Innermost(); at.In("core/timestamp") {
-		f = &Failure{Promise: Protocol, Text: fmt.Sprint(p, s.Own().Lines())}
+		f = &Failure{Promise: Protocol, Text: fmt.Sprint(p, s.Own().Lines()), Returned: len(s.Own()) == 0}
 	}
-	l.mu.Lock()
-	l.panicked = cmp.Or(l.panicked, f)
-	l.mu.Unlock()
+	e.update(func(c *Call, _ int64) { f.Calls = []Call{*c} })
+	e.mu.Lock()
+	e.panicked = cmp.Or(e.panicked, f)
+	e.mu.Unlock()
 	panic(p)
 }
 
@@ -158,8 +159,8 @@ func (l *Log) Calls() (calls []Call) {
 
 // Horizon implements [core.SessionManager].
 func (l *Log) Horizon() core.Xid {
-	defer l.notePanic(Discardable)
 	e := l.called(&l.own, Call{Method: Discardable})
+	defer e.notePanic(Discardable)
 	h := l.inner.Design.Horizon()
 	e.returned(uint64(h)-1, nil)
 	return h
@@ -167,8 +168,8 @@ func (l *Log) Horizon() core.Xid {
 
 // GuardCSNs implements [core.GuardLister].
 func (l *Log) GuardCSNs() (csns []uint64, from uint64) {
-	defer l.notePanic(ListReaders)
 	e := l.called(&l.own, Call{Method: ListReaders})
+	defer e.notePanic(ListReaders)
 	csns, from = core.GuardListerOf(l.inner).GuardCSNs()
 	e.update(func(c *Call, now int64) { c.TS, c.Returned, c.list = from, now, &readerList{slices.Clone(csns), csns} })
 	return csns, from

@@ -129,3 +129,18 @@ func TestPanics(t *testing.T) {
 		}
 	}
 }
+
+type (
+	embedding  struct{ *overriding }
+	overriding struct{ misbehaving }
+)
+
+func (*overriding) Commit(func(ts uint64)) {}
+
+func TestMethodsAreFoundInEmbeddedTypes(t *testing.T) {
+	for m, want := range map[Method]string{StartRead: "misbehaving.StartRead", Commit: "(*overriding).Commit", EndRead: ""} {
+		if at, ok := m.In(&embedding{}); ok != (want != "") || !strings.HasSuffix(at.Function, want) {
+			t.Errorf("%v is in %v, %v", m, at, ok)
+		}
+	}
+}

@@ -43,8 +43,8 @@ func (s *session) called(m Method, ts uint64) entry {
 }
 
 func (s *session) Commit() error {
-	defer s.log.notePanic(Commit)
 	s.commit = s.called(Commit, 0)
+	defer s.commit.notePanic(Commit)
 	err := s.Session.Commit()
 	s.commit.returned(0, err)
 	s.commit.index = -1
@@ -52,8 +52,8 @@ func (s *session) Commit() error {
 }
 
 func (s *session) Retain() (core.Snapshot, error) {
-	defer s.log.notePanic(StartRead)
 	e := s.called(StartRead, 0)
+	defer e.notePanic(StartRead)
 	snap, err := s.Session.Retain()
 	if err == nil {
 		_, _, _, _, s.readTS = snap.Parts()
@@ -64,8 +64,8 @@ func (s *session) Retain() (core.Snapshot, error) {
 }
 
 func (s *session) Release() error {
-	defer s.log.notePanic(EndRead)
 	e := s.called(EndRead, s.readTS)
+	defer e.notePanic(EndRead)
 	err := s.Session.Release()
 	e.returned(0, err)
 	s.reading = false
@@ -73,10 +73,10 @@ func (s *session) Release() error {
 }
 
 func (s *session) Close() {
-	defer s.log.notePanic(EndRead)
 	e := entry{index: -1}
 	if s.reading {
 		e = s.called(EndRead, s.readTS)
+		defer e.notePanic(EndRead)
 	}
 	s.Session.Close()
 	e.returned(0, nil)

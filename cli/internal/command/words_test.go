@@ -4,6 +4,7 @@ import (
 	"context"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"xidlab/cli/internal/command/exit"
@@ -40,6 +41,12 @@ func (e faulty) EndRead(ts uint64) {
 	}
 }
 
+func (e faulty) Commit(apply func(ts uint64)) {
+	if e.bug != "silent" {
+		e.Engine.Commit(apply)
+	}
+}
+
 func (e faulty) Discardable() uint64 {
 	if e.bug == "high" {
 		return e.Engine.Discardable() + 1
@@ -70,14 +77,17 @@ func counted(t *testing.T, v variants.Variant) *invocation {
 
 const checkMine = "check -clock counter -gc calm -pinned=false -variant mine"
 
-var adapterWords = regexp.MustCompile(`\d{18}|Horizon|Retain|Snapshot|Lookup|GuardCSNs|mark|safe|panic`)
+var adapterWords = regexp.MustCompile(`\d{18}|Horizon|Retain|Snapshot|Lookup|GuardCSNs|mark|safe|panic|running`)
 
 func TestCheckTellsAFailureInTheEnginesCalls(t *testing.T) {
 	for bug, want := range map[string]string{
-		"high": `^FAIL: Discardable\(\) returned \d, but a reader at timestamp \d is open. Its rows could be removed.\n\n` +
-			`call +line\n(?s).*StartRead\(\) = \d  \(!\) +words_test.go:\d+\n.*Discardable\(\) = \d  \(!\) .*conformance suite`,
+		"high": `^FAIL: Discardable\(\) returned \d, but a reader at timestamp \d is open. .*\n` +
+			`  Found in mine by the conformance suite.*\n\ncall +line\n` +
+			`(?s).*StartRead\(\) = \d  \(!\) +words_test.go:\d+\n.*Discardable\(\) = \d  \(!\) `,
+		"silent": `^FAIL: the engine's Commit returned before it had called apply(?s).*\nCommit\(\)  \(!\) `,
 		"ahead":  `^FAIL: Commit called apply\(1\), but a reader already had timestamp 1`,
-		"panics": `^FAIL: EndRead panicked: boom\n  in command.faulty.EndRead \(words_test.go:\d+\)`,
+		"panics": `^FAIL: EndRead panicked: boom\n  in command.faulty.EndRead \(words_test.go:\d+\)` +
+			`(?s).*\nEndRead\(\d\)  \(!\) `,
 	} {
 		inv := counted(t, faultyWith(bug, enginetest.Options{}))
 		out := inv.says(t, checkMine, exit.Failed, "saved violations/mine-")
@@ -113,13 +123,14 @@ func TestLagIsSuggestedOnlyIfItPasses(t *testing.T) {
 			return r
 		}
 		out := inv.says(t, checkMine, exit.Failed)
-		if adapterWords.MatchString(out) && v.Source != "" || strings.Contains(out, "HorizonLags") || strings.Contains(out, "safe") {
+		if adapterWords.MatchString(out) && v.Source != "" || regexp.MustCompile("HorizonLags|safe").MatchString(out) {
 			t.Errorf("got:\n%s", out)
 		}
 		if v.Source == "" {
 			contains(t, out, "mine: This is no mere lag")
 		} else {
-			contains(t, out, "FAIL: Discardable() returned 2, but a reader at timestamp 1 is open", "in a second run", "\nalso ")
+			contains(t, out, "FAIL: Discardable() returned 2, but a reader at timestamp 1 is open",
+				"second run", "\nalso ")
 		}
 	}
 }
@@ -145,4 +156,39 @@ func TestCheckCountsTheHorizonsOfSessions(t *testing.T) {
 	if !regexp.MustCompile(`\n +mine .* % +\S+ +\d+ +0 +0 +0 +[1-9]\d* `).MatchString(out) {
 		t.Errorf("want guards that have outlasted a horizon:\n%s", out)
 	}
+}
+
+// The second run may miss a race, so its pass proves nothing about a lag that only threads show.
+func TestNoSuggestionForALagOfThreads(t *testing.T) {
+	inv := counted(t, faultyWith("", enginetest.Options{}))
+	inv.Scale = func(_ context.Context, cfg scale.Config) (r scale.Result) {
+		if !core.HorizonLags(cfg.New()) {
+			r.Violation, r.Failure = "too low", &calllog.Failure{Promise: calllog.ReachesLatest, Got: 1, Other: 2}
+		}
+		return r
+	}
+	out := inv.says(t, checkMine, exit.Failed, "Discardable() returned 1, but the Commit at 2", "look for a race")
+	if strings.Contains(out, "HorizonLags") {
+		t.Errorf("got:\n%s", out)
+	}
+}
+
+// An idle engine moves Discardable only in a reader's call, which gets a warning.
+type idle struct {
+	timestamp.Engine
+	low atomic.Uint64
+}
+
+func (e *idle) EndRead(ts uint64)   { e.Engine.EndRead(ts); e.low.Store(e.Engine.Discardable()) }
+func (e *idle) Discardable() uint64 { return e.low.Load() }
+func (*idle) HorizonLags() bool     { return true }
+
+func TestFailureKeepsTheWarningsOfTheSuite(t *testing.T) {
+	inv := counted(t, variants.Variant{Name: "mine", New: func() core.Manager {
+		return core.SessionsOnly{Design: timestamp.Adapt(&idle{Engine: calllog.EngineOf(enginetest.Options{}.New())})}
+	}})
+	inv.Scale = func(context.Context, scale.Config) scale.Result {
+		return scale.Result{Violation: "wrong", Failure: &calllog.Failure{Got: 2, Other: 1}}
+	}
+	inv.says(t, checkMine, exit.Failed, "FAIL: Discardable() returned 2", "WARNING the horizon stays behind")
 }

@@ -13,6 +13,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/timestamp"
+	"xidlab/internal/calllog"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
 	"xidlab/variants/commitcache"
@@ -242,5 +243,27 @@ func TestEachWorkerCommitsWithoutTime(t *testing.T) {
 	p, found := perform(t.Context(), Config{New: mutant{}.New, Workers: 9, Patience: time.Hour}, (*phase).manyWorkers)
 	if found.kind != nothing || p.returned.Load() < 8 {
 		t.Errorf("%+v after %d commits", found, p.returned.Load())
+	}
+}
+
+func TestFailuresHaveTheEnginesValues(t *testing.T) {
+	for _, c := range []struct {
+		mutant
+		workers int
+		promise calllog.Promise
+		holds   func(f *calllog.Failure) bool
+	}{
+		{mutant{maxAge: 100}, 2, calllog.KeepsOpenReader, func(f *calllog.Failure) bool { return f.Got == f.Other+1 }},
+		{mutant{lags: true}, 2, calllog.ReachesLatest, func(f *calllog.Failure) bool { return f.Got == f.Other-1 }},
+		{mutant{ahead: true}, 2, calllog.SeesOnlyCalled, func(f *calllog.Failure) bool { return f.Got == 2 && f.Other == 2 }},
+		{mutant{hasty: true}, 256, calllog.SeesReturned, func(f *calllog.Failure) bool { return f.Got < f.Other }},
+		{mutant{early: true}, 256, calllog.SeesOnlyApplied, func(f *calllog.Failure) bool { return f.Got >= f.Other }},
+		{mutant{listed: 16}, 256, calllog.ListsOpenReader, func(f *calllog.Failure) bool {
+			return len(f.List) == 16 && f.Other < f.Got && !slices.Contains(f.List, f.Other)
+		}},
+	} {
+		if f := check(t, c.New, c.workers, 8000).Failure; f == nil || f.Promise != c.promise || !c.holds(f) {
+			t.Errorf("%+v: %v", c.mutant, f)
+		}
 	}
 }

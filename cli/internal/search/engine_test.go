@@ -42,6 +42,9 @@ func (q *queue) Commit(apply func(ts uint64)) {
 	q.drawn++
 	ts := q.drawn
 	q.mu.Unlock()
+	if q.bug == "silent" {
+		return
+	}
 	if apply(ts); q.bug == "twice" {
 		apply(ts)
 	}
@@ -160,6 +163,7 @@ func TestExamplesOfAQueue(t *testing.T) {
 		{"gap", "only-gap", []string{`^FAIL: StartRead\(\) returned 3 before apply\(2\) had returned`}},
 		{"signal", "only-queued", []string{`^FAIL: deadlock: \w waits for .*\s+.engine_test.go`, `does not return: waits`}},
 		{"twice", "only-commit", []string{`^FAIL: the engine called apply a second time.*\n  in search.\(\*queue\).Commit`}},
+		{"silent", "only-commit", []string{`^FAIL: the engine's Commit returned`, `Commit is at`, `returns  \(!\)`}},
 		{"panic", "only-cached", []string{`^FAIL: panic: boom`, `EndRead\(0\) +does not return  \(!\)`}},
 		{"high", "only-guard", []string{`^FAIL: Discardable\(\) returned 1, but a reader`,
 			`Discardable is at engine_test.go:\d+. StartRead is at`, `Discardable\(\) +no lock or atomic +engine_test.go`}},
@@ -172,6 +176,10 @@ func TestExamplesOfAQueue(t *testing.T) {
 			open := queueWith(c.bug)
 			text, _, file := printed(t, open, p, search(t.Context(), open, p, sched.Config{}))
 			wantAll(t, text, c.want...)
+			stops := c.bug == "signal" || c.bug == "panic"
+			if regexp.MustCompile(`does not return|panic[:"]`).MatchString(text) != stops {
+				t.Errorf("it must tell of a hang or a panic only if there was one:\n%s", text)
+			}
 
 			// The file has the adapter's program, and its replay shows the same.
 			if saved, _ := os.ReadFile(file); !regexp.MustCompile(`Retain|Begin`).Match(saved) {

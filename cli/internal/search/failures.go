@@ -119,7 +119,11 @@ func (fs *Failures) Print(w io.Writer) {
 		if first.page != "" {
 			fmt.Fprintf(w, "page      %s has every step\n", format.Line(first.page))
 		}
-		fmt.Fprintf(w, "similar   %s of the kind %q in all\n", format.Plural(counts[first.kind], "failure"), first.kind)
+		kind := fmt.Sprintf("the kind %q", first.kind)
+		if first.report != nil && first.report.Engine != nil { // the name is that of the adapter's failure
+			kind = "this kind"
+		}
+		fmt.Fprintf(w, "similar   %s of %s in all\n", format.Plural(counts[first.kind], "failure"), kind)
 		for i, f := range shortest[1:] {
 			if i == otherKinds {
 				fmt.Fprintf(w, "also      %s\n", format.Plural(len(shortest)-1-otherKinds, "further kind"))

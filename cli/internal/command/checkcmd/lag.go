@@ -12,14 +12,14 @@ import (
 )
 
 // tryLag repeats the checks of a manager with only sessions as if it had declared a lagging horizon. It returns the
-// advice to declare that only if they pass. A horizon that is too low is often the first symptom of a worse bug, so
-// the failures of this run join the findings.
+// advice to declare that only if they pass, and if the lag needs no second thread. A horizon that is too low is often
+// the first symptom of a worse bug, so the failures of this run join the findings.
 func (s *Subject) tryLag(ctx context.Context) (advice string) {
 	var stuck atomic.Bool
 	declare := func(open func() core.Manager) func() core.Manager {
 		return func() core.Manager {
 			only, _ := core.AsSessionsOnly(open())
-			return core.SessionsOnly{Design: declared{calllog.New(only, nil), &stuck}}
+			return core.SessionsOnly{Design: declared{calllog.New(only, nil), catchUpTime, &stuck}}
 		}
 	}
 	quiet, v, cfg := *s.Invocation, s.variant, s.cfg
@@ -31,10 +31,10 @@ func (s *Subject) tryLag(ctx context.Context) (advice string) {
 		cfg.Manager, cfg.Name = declare(cfg.Manager), v.Name+" with a declared lag"
 		cfg.Progress = show.Part(0, 1, cfg.Budget)
 		rep, err := trial.Record(ctx, cfg)
-		if show.Clear(); err != nil || rep.Idle() && !trial.failed {
+		if show.Clear(); ctx.Err() == nil && (err != nil || rep.Idle() && !trial.failed) {
 			return ""
 		}
-		if s.workers > 0 {
+		if s.workers > 0 && ctx.Err() == nil {
 			trial.Scale(ctx, s.workers, s.scaling, rep)
 		}
 	}
@@ -46,14 +46,16 @@ func (s *Subject) tryLag(ctx context.Context) (advice string) {
 	}
 	switch {
 	case ctx.Err() != nil:
-		return ""
+		return "A second run that allows a lag was interrupted."
 	case trial.failed:
 		return "This is no mere lag: the checks also fail if they allow one."
 	case stuck.Load():
 		return "This is no mere lag: further commits did not make up for it."
+	case !s.failedAlone: // the second run may have missed the race
+		return "One thread alone shows no lag, so look for a race."
 	}
-	return "The same checks pass if they allow a lag. If it lags by design, add the method HorizonLags() bool, " +
-		"and run xbench explore too."
+	return "The same checks pass if they allow a lag. If it lags by design, let a method HorizonLags() bool return " +
+		"true, and run xbench explore too."
 }
 
 // A declared manager says that its horizon lags.
@@ -62,7 +64,8 @@ func (s *Subject) tryLag(ctx context.Context) (advice string) {
 // ever. Close therefore makes further commits.
 type declared struct {
 	*calllog.Log
-	stuck *atomic.Bool // the horizon of some manager has not caught up
+	patience time.Duration
+	stuck    *atomic.Bool // the horizon of some manager has not caught up
 }
 
 func (declared) HorizonLags() bool { return true }
@@ -82,7 +85,7 @@ func (d declared) catchesUp() bool {
 	var mark, first core.Xid
 	s := d.Open(func(_, stamp core.Xid) { mark = stamp })
 	defer s.Close()
-	for began := time.Now(); time.Since(began) < catchUpTime; {
+	for began := time.Now(); time.Since(began) < d.patience; {
 		mark, _ = s.Begin() // the checks test the results of these calls
 		_, _ = s.Retain()
 		_ = s.Commit()

@@ -35,13 +35,13 @@ type Subject struct {
 	out    io.Writer
 	held   bytes.Buffer
 
-	cfg      stress.Config // of the recordings
-	workers  int           // of the scale check, or 0
-	scaling  time.Duration
-	failed   bool
-	notOnLag bool // some failure is certainly no mere lag
-	findings []render.Finding
-	saved    []string
+	cfg         stress.Config // of the recordings
+	workers     int           // of the scale check, or 0
+	scaling     time.Duration
+	failed      bool
+	failedAlone bool // with one thread
+	notOnLag    bool // some failure is certainly no mere lag
+	findings    []render.Finding
 }
 
 // NewSubject must be called before any check, because New may block once a manager has.
@@ -90,7 +90,13 @@ func (s *Subject) conformance(ctx context.Context) *coretest.Report {
 	r := coretest.Run(ctx, open, ConformanceTimeout)
 	show.Clear()
 	render.Conformance(s.Out, s.variant.Name, r)
+	if s.engine != nil {
+		for _, w := range r.Warnings {
+			s.engine.Warnings = append(s.engine.Warnings, w.Text)
+		}
+	}
 	if n := len(r.Failures); n > 0 {
+		s.failedAlone = true
 		blocked := ""
 		if r.Blocked {
 			blocked = r.Failures[n-1].Text
@@ -144,7 +150,11 @@ func (s *Subject) WriteViolation(dir string, rep *stress.Report) error {
 }
 
 // Saved takes note of files that a check has written.
-func (s *Subject) Saved(files string) { s.saved = append(s.saved, files) }
+func (s *Subject) Saved(files string) {
+	if s.engine != nil {
+		s.engine.Saved = append(s.engine.Saved, files)
+	}
+}
 
 // Scale runs the scale check after the histories, and prints its violation. It also runs briefly after a violation
 // in those, because that may be a mere lag which hides a worse bug. It does not run after a blocked call.
@@ -195,7 +205,7 @@ func (s *Subject) Conclude(ctx context.Context) (failure string) {
 		render.Advice(s.out, s.variant.Name, advice)
 		return ""
 	}
-	return s.engine.Failure(s.out, s.findings, advice, s.saved)
+	return s.engine.Failure(s.out, s.findings, advice)
 }
 
 // horizonCoverage counts what stress.Coverage counts of the horizons in a history. log may be nil.

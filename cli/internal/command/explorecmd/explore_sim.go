@@ -316,8 +316,8 @@ func replayFile(ctx context.Context, inv *base.Invocation, f *exploreFlags) erro
 		return err
 	}
 	if r.Failure != "" {
-		program := cmp.Or(r.Program, "the program")
-		return exit.WithCode(exit.Failed, fmt.Errorf("%s on %s: %s", program, r.Variant, search.Shown(r).Failure))
+		program, failure := cmp.Or(r.Program, "the program"), strings.TrimSuffix(search.Shown(r).Failure, ".")
+		return exit.WithCode(exit.Failed, fmt.Errorf("%s on %s: %s", program, r.Variant, failure))
 	}
 	return nil
 }
