@@ -11,6 +11,8 @@ import (
 	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/core/timestamp"
+	"xidlab/harness/check"
+	"xidlab/harness/history"
 	"xidlab/harness/stress"
 	"xidlab/internal/calllog"
 	"xidlab/internal/test/enginetest"
@@ -191,4 +193,15 @@ func TestFailureKeepsTheWarningsOfTheSuite(t *testing.T) {
 		return scale.Result{Violation: "wrong", Failure: &calllog.Failure{Got: 2, Other: 1}}
 	}
 	inv.says(t, checkMine, exit.Failed, "FAIL: Discardable() returned 2", "WARNING the horizon stays behind")
+}
+
+func TestFailureThatTheCallsDoNotShowKeepsItsText(t *testing.T) {
+	inv := counted(t, faultyWith("", enginetest.Options{Lags: true})) // the suite finds a lag
+	inv.Stress = func(_ context.Context, cfg stress.Config) (*stress.Report, error) {
+		proof := &check.Violation{Text: "a worse bug", Ops: make([]check.Operation, 1)}
+		return &stress.Report{Violation: &stress.Violation{Proof: proof, History: new(history.History)}}, nil
+	}
+	if out := inv.says(t, checkMine, exit.Failed, "a worse bug"); strings.Contains(out, "HorizonLags") {
+		t.Errorf("got:\n%s", out)
+	}
 }

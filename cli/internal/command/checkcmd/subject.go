@@ -40,7 +40,8 @@ type Subject struct {
 	scaling     time.Duration
 	failed      bool
 	failedAlone bool // with one thread
-	notOnLag    bool // some failure is certainly no mere lag
+	beyondLag   bool // some failure is certainly no mere lag
+	unexplained bool // some failure has no finding, so the checks' own text must be printed
 	findings    []render.Finding
 }
 
@@ -103,7 +104,7 @@ func (s *Subject) conformance(ctx context.Context) *coretest.Report {
 		}
 		ran := n + r.Passed + len(r.Warnings)
 		by := fmt.Sprintf("the conformance suite, with one thread (%d of %d checks failed)", n, ran)
-		s.fail(render.Finding{By: by}, *logs.Load(), blocked)
+		s.fail(render.Finding{By: by}, *logs.Load(), blocked, r.Blocked)
 	}
 	return r
 }
@@ -132,8 +133,8 @@ func (s *Subject) Record(ctx context.Context, cfg stress.Config) (*stress.Report
 		if Blocked(rep) {
 			blocked = v.Proof.Text
 		}
-		s.notOnLag = s.notOnLag || len(v.Proof.Ops) > 0 // no history of a manager with only sessions has a horizon
-		s.fail(render.Finding{By: fmt.Sprintf("real threads (%s, %v)", v.Load, v.Mode), Threads: true}, logs, blocked)
+		found := render.Finding{By: fmt.Sprintf("real threads (%s, %v)", v.Load, v.Mode), Threads: true}
+		s.fail(found, logs, blocked, len(v.Proof.Ops) > 0) // no history of a manager with only sessions has a horizon
 	}
 	return rep, err
 }
@@ -162,14 +163,14 @@ func (s *Subject) Scale(ctx context.Context, workers int, budget time.Duration, 
 	s.workers, s.scaling = workers, budget
 	r := runScale(ctx, s.Invocation, s.variant, workers, budget, after)
 	if r.Failure != nil {
-		s.fail(render.Finding{By: "the scale check " + r.Where, Failure: r.Failure}, nil, "")
+		s.fail(render.Finding{By: "the scale check " + r.Where, Failure: r.Failure}, nil, "", false)
 	}
 	return r
 }
 
 // fail takes note of a failed check, and looks for its cause in the logs of that check. blocked describes the calls
-// that have not returned, or is "".
-func (s *Subject) fail(found render.Finding, logs []*calllog.Log, blocked string) {
+// that have not returned, or is "". noLag says that the check has certainly found more than a lag.
+func (s *Subject) fail(found render.Finding, logs []*calllog.Log, blocked string, noLag bool) {
 	consider := func(f *calllog.Failure, calls []calllog.Call) {
 		if f != nil && (found.Failure == nil || calllog.Compare(f, found.Failure) < 0) {
 			found.Failure, found.Calls = f, calls
@@ -187,9 +188,11 @@ func (s *Subject) fail(found render.Finding, logs []*calllog.Log, blocked string
 			}
 		}
 	}
-	s.failed = true
-	s.notOnLag = s.notOnLag || blocked != "" || found.Failure != nil && !found.Failure.Promise.OnlyLag()
-	if found.Failure != nil {
+	lag := found.Failure != nil && found.Failure.Promise.OnlyLag()
+	s.failed, s.beyondLag = true, s.beyondLag || noLag || found.Failure != nil && !lag
+	if found.Failure == nil || lag && noLag {
+		s.unexplained = true
+	} else {
 		s.findings = append(s.findings, found)
 	}
 }
@@ -197,10 +200,10 @@ func (s *Subject) fail(found render.Finding, logs []*calllog.Log, blocked string
 // Conclude follows the checks. It returns the first line of an engine's failure, or "".
 func (s *Subject) Conclude(ctx context.Context) (failure string) {
 	var advice string
-	if s.failed && s.sessionsOnly && !s.lags && !s.notOnLag && ctx.Err() == nil {
+	if s.failed && s.sessionsOnly && !s.lags && !s.beyondLag && ctx.Err() == nil {
 		advice = s.tryLag(ctx)
 	}
-	if s.engine == nil || len(s.findings) == 0 {
+	if s.engine == nil || s.unexplained || !s.failed {
 		_, _ = s.held.WriteTo(s.out) // the command reports a failed write of its output
 		render.Advice(s.out, s.variant.Name, advice)
 		return ""
