@@ -52,7 +52,7 @@ func parse(text string) (calls []Call) {
 	return calls
 }
 
-func TestExplain(t *testing.T) {
+func TestBrokenPromises(t *testing.T) {
 	for text, want := range map[string]string{
 		"s0 c1 d1":                  "Discardable() returned 1, but a reader at timestamp 0 is open. Its rows could be",
 		"s0 c1 c2 d1 d2":            "Discardable() returned 1, but a reader at timestamp 0 is open",

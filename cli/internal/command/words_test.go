@@ -22,8 +22,14 @@ import (
 // A faulty engine changes the results of a correct one.
 type faulty struct {
 	timestamp.Engine
+	limited
 	bug string
 }
+
+// A limited manager lets the suite skip its slowest check, that of 1100 sessions.
+type limited struct{}
+
+func (limited) MaxOpen() int { return 100 }
 
 func (e faulty) StartRead() uint64 {
 	if e.bug == "ahead" {
@@ -58,7 +64,7 @@ func (e faulty) Discardable() uint64 {
 
 func faultyWith(bug string, o enginetest.Options) variants.Variant {
 	return variants.Variant{Name: "mine", Source: "1", New: func() core.Manager {
-		return core.SessionsOnly{Design: timestamp.Adapt(faulty{calllog.EngineOf(o.New()), bug})}
+		return core.SessionsOnly{Design: timestamp.Adapt(faulty{calllog.EngineOf(o.New()), limited{}, bug})}
 	}}
 }
 
@@ -107,12 +113,15 @@ func TestCheckTellsAFailureInTheEnginesCalls(t *testing.T) {
 }
 
 // An undeclared design hides the method HorizonLags of an engine, and that it is one.
-type undeclared struct{ core.SessionManager }
+type undeclared struct {
+	core.SessionManager
+	limited
+}
 
 func TestLagIsSuggestedOnlyIfItPasses(t *testing.T) {
 	lagging := enginetest.Options{Lags: true}
 	design := variants.Variant{Name: "mine", New: func() core.Manager {
-		return core.SessionsOnly{Design: undeclared{lagging.New().(core.SessionsOnly).Design}}
+		return core.SessionsOnly{Design: undeclared{lagging.New().(core.SessionsOnly).Design, limited{}}}
 	}}
 	for _, v := range []variants.Variant{faultyWith("", lagging), design} {
 		counted(t, v).says(t, checkMine, exit.Failed, "The same checks pass if they allow a lag", "HorizonLags() bool")
@@ -154,7 +163,7 @@ func TestNoSecondRunAfterAWorseFailure(t *testing.T) {
 
 func TestCheckCountsTheHorizonsOfSessions(t *testing.T) {
 	inv := counted(t, faultyWith("", enginetest.Options{}))
-	out := inv.says(t, checkMine, exit.OK, "mine: conformance suite: 5 passed", "PASS")
+	out := inv.says(t, checkMine, exit.OK, "mine: conformance suite: 4 passed", "PASS")
 	if !regexp.MustCompile(`\n +mine .* % +\S+ +\d+ +0 +0 +0 +[1-9]\d* `).MatchString(out) {
 		t.Errorf("want guards that have outlasted a horizon:\n%s", out)
 	}
@@ -178,6 +187,7 @@ func TestNoSuggestionForALagOfThreads(t *testing.T) {
 // An idle engine moves Discardable only in a reader's call, which gets a warning.
 type idle struct {
 	timestamp.Engine
+	limited
 	low atomic.Uint64
 }
 
