@@ -33,8 +33,8 @@ func EngineOf(m core.Manager) timestamp.Engine {
 // A Log is a [core.SessionManager] that records the calls of another one. Any design with only sessions can have
 // a log, but only an engine's can be explained.
 //
-// Each session has its own list and lock. The log therefore adds no synchronization between sessions, which
-// would hide a data race.
+// Each session has its own list and lock, because synchronization between sessions could hide a data race. Only Open
+// and Close share a lock, and so do the calls without a session.
 type Log struct {
 	inner core.SessionsOnly
 	now   func() int64

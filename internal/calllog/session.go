@@ -23,7 +23,7 @@ func (tolerant) ToleratesStaleMarks() {}
 func (l *Log) Open(writeBack func(x, stamp core.Xid)) core.Session {
 	s := &session{log: l, commit: entry{index: -1}}
 	s.Session = l.inner.Design.Open(func(x, stamp core.Xid) {
-		writeBack(x, stamp)
+		writeBack(x, stamp) // before the clock is read, so that Applied is no earlier than the row's stamp
 		s.commit.update(func(c *Call, now int64) { c.TS, c.Applied = uint64(stamp), now })
 	})
 	l.mu.Lock()

@@ -138,7 +138,7 @@ func TestLagIsSuggestedOnlyIfItPasses(t *testing.T) {
 			t.Errorf("got:\n%s", out)
 		}
 		if v.Source == "" {
-			contains(t, out, "mine: This is no mere lag")
+			contains(t, out, "mine: The checks also fail if they allow a lag")
 		} else {
 			contains(t, out, "FAIL: Discardable() returned 2, but a reader at timestamp 1 is open",
 				"second run", "\nalso ")
@@ -206,12 +206,18 @@ func TestFailureKeepsTheWarningsOfTheSuite(t *testing.T) {
 }
 
 func TestFailureThatTheCallsDoNotShowKeepsItsText(t *testing.T) {
-	inv := counted(t, faultyWith("", enginetest.Options{Lags: true})) // the suite finds a lag
-	inv.Stress = func(_ context.Context, cfg stress.Config) (*stress.Report, error) {
-		proof := &check.Violation{Text: "a worse bug", Ops: make([]check.Operation, 1)}
-		return &stress.Report{Violation: &stress.Violation{Proof: proof, History: new(history.History)}}, nil
-	}
-	if out := inv.says(t, checkMine, exit.Failed, "a worse bug"); strings.Contains(out, "HorizonLags") {
-		t.Errorf("got:\n%s", out)
+	for first, v := range map[string]variants.Variant{
+		"mine: conformance suite":   faultyWith("", enginetest.Options{Lags: true}),
+		"FAIL: Commit called apply": faultyWith("ahead", enginetest.Options{}),
+	} {
+		inv := counted(t, v)
+		inv.Stress = func(context.Context, stress.Config) (*stress.Report, error) {
+			proof := &check.Violation{Text: "a worse bug", Ops: make([]check.Operation, 1)}
+			return &stress.Report{Violation: &stress.Violation{Proof: proof, History: new(history.History)}}, nil
+		}
+		out := inv.says(t, checkMine, exit.Failed, "a worse bug")
+		if !strings.HasPrefix(out, first) || strings.Contains(out, "HorizonLags") {
+			t.Errorf("want %q first:\n%s", first, out)
+		}
 	}
 }

@@ -26,7 +26,7 @@ func (s *Subject) tryLag(ctx context.Context) (advice string) {
 	quiet.Out, v.New, cfg.Recorded = io.Discard, declare(v.New), nil
 	trial := NewSubject(&quiet, v)
 	trial.conformance(ctx)
-	if !trial.failed && cfg.Manager != nil {
+	if !trial.failed {
 		show := render.NewProgress(s.Log)
 		cfg.Manager, cfg.Name = declare(cfg.Manager), v.Name+" with a declared lag"
 		cfg.Progress = show.Part(0, 1, cfg.Budget)
@@ -48,7 +48,7 @@ func (s *Subject) tryLag(ctx context.Context) (advice string) {
 	case ctx.Err() != nil:
 		return "A second run that allows a lag was interrupted."
 	case trial.failed:
-		return "This is no mere lag: the checks also fail if they allow one."
+		return "The checks also fail if they allow a lag."
 	case stuck.Load():
 		return "This is no mere lag: further commits did not make up for it."
 	case !s.failedAlone: // the second run may have missed the race

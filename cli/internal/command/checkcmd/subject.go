@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -114,9 +115,8 @@ func (s *Subject) Record(ctx context.Context, cfg stress.Config) (*stress.Report
 	s.cfg = cfg
 	var latest *calllog.Log
 	var horizons stress.Coverage // a history does not record those of a manager with only sessions
-	began := time.Now()
 	if s.sessionsOnly {
-		cfg.Manager = logged(cfg.Manager, func() int64 { return 1 + int64(time.Since(began)) }, func(l *calllog.Log) {
+		cfg.Manager = logged(cfg.Manager, nanoseconds(), func(l *calllog.Log) {
 			horizons.Add(horizonCoverage(latest))
 			latest = l
 		})
@@ -200,15 +200,41 @@ func (s *Subject) fail(found render.Finding, logs []*calllog.Log, blocked string
 // Conclude follows the checks. It returns the first line of an engine's failure, or "".
 func (s *Subject) Conclude(ctx context.Context) (failure string) {
 	var advice string
-	if s.failed && s.sessionsOnly && !s.lags && !s.beyondLag && ctx.Err() == nil {
+	recorded := s.cfg.Manager != nil // a pass of the suite alone would prove too little
+	if s.failed && s.sessionsOnly && !s.lags && !s.beyondLag && recorded && ctx.Err() == nil {
 		advice = s.tryLag(ctx)
 	}
-	if s.engine == nil || s.unexplained || !s.failed {
+	grave := slices.ContainsFunc(s.findings, func(f render.Finding) bool { return !f.Failure.Promise.OnlyLag() })
+	if s.engine != nil && s.failed && (grave || !s.unexplained) { // a lag must not lead beside a worse failure
+		failure, advice = s.engine.Failure(s.out, s.findings, advice), ""
+	}
+	if failure == "" || s.unexplained {
 		_, _ = s.held.WriteTo(s.out) // the command reports a failed write of its output
 		render.Advice(s.out, s.variant.Name, advice)
-		return ""
 	}
-	return s.engine.Failure(s.out, s.findings, advice)
+	return failure
+}
+
+// nanoseconds returns a clock for the log of a recording. Outside Linux, many calls can fall into one tick of the
+// system's clock, and would lose their order. There the threads share a counter too.
+func nanoseconds() func() int64 {
+	began := time.Now()
+	now := func() int64 { return 1 + int64(time.Since(began)) }
+	if runtime.GOOS == "linux" {
+		return now
+	}
+	return withoutTies(now)
+}
+
+// withoutTies returns a clock that follows now, and whose readings all differ.
+func withoutTies(now func() int64) func() int64 {
+	var latest atomic.Int64
+	return func() int64 {
+		if old, t := latest.Load(), now(); old < t && latest.CompareAndSwap(old, t) {
+			return t
+		}
+		return latest.Add(1)
+	}
 }
 
 // horizonCoverage counts what stress.Coverage counts of the horizons in a history. log may be nil.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"runtime"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/core"
+	"xidlab/core/timestamp"
 	"xidlab/harness/stress"
 	"xidlab/internal/calllog"
 	"xidlab/internal/test/enginetest"
@@ -48,5 +50,28 @@ func TestDeclaredLagMustCatchUp(t *testing.T) {
 		if err := d.Close(); err != nil || d.stuck.Load() != c.stuck {
 			t.Errorf("%+v: stuck is %v, %v", c, d.stuck.Load(), err)
 		}
+	}
+}
+
+func TestCoarseClockKeepsTheOrderOfCalls(t *testing.T) {
+	tick := int64(100)
+	now := withoutTies(func() int64 { return tick })
+	got := [4]int64{now(), now(), now()}
+	tick = 200
+	if got[3] = now(); got != [4]int64{100, 101, 102, 200} {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestNoSuggestionWithoutRecordings(t *testing.T) {
+	var out strings.Builder
+	lagging := enginetest.Options{Lags: true}
+	subject := NewSubject(commandtest.Invocation(&out, io.Discard), variants.Variant{Name: "mine", New: func() core.Manager {
+		undeclared := struct{ timestamp.Engine }{calllog.EngineOf(lagging.New())}
+		return core.SessionsOnly{Design: timestamp.Adapt(undeclared)}
+	}})
+	subject.conformance(t.Context())
+	if subject.Conclude(t.Context()) == "" || strings.Contains(out.String(), "HorizonLags") {
+		t.Errorf("got:\n%s", out.String())
 	}
 }
