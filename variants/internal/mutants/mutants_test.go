@@ -6,13 +6,16 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/core"
 	"xidlab/core/coretest"
 	"xidlab/internal/test/testsize"
 )
 
 // The manager that the mutants are made of is right, or their deaths say
 // nothing.
-func TestSound(t *testing.T) { coretest.RunSuite(t, Sound, !testsize.Long()) }
+func TestSound(t *testing.T) {
+	coretest.RunSuite(t, func() core.Manager { return newManager(none) }, !testsize.Long())
+}
 
 var matrix = flag.Bool("matrix", false, "run every check on every mutant, not only until the first kills it (minutes)")
 

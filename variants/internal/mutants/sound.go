@@ -63,9 +63,6 @@ type view struct {
 	hidden, active core.XidSet
 }
 
-// Sound returns the manager without a mistake.
-func Sound() core.Manager { return newManager(none) }
-
 func newManager(m mistake) *manager {
 	return &manager{
 		mistake: m,
