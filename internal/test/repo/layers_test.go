@@ -74,6 +74,7 @@ internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
 internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format internal/parameter
+internal/oltp/internal/*   : core
 internal/tabulate          : harness/evidence internal/format
 internal/rank              : harness/pin harness/result harness/stats internal/format
 internal/scorecard         : harness/result harness/stats harness/summary internal/format internal/oltp internal/rank internal/parameter
@@ -125,7 +126,7 @@ harness/*                  : core core/spec harness harness/* internal/format in
 harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/*                  : core
 docs/figures               :
-paper                      : variants harness harness/* internal/format internal/scorecard internal/tabulate
+paper                      : variants harness harness/* internal/format internal/parameter internal/scorecard internal/tabulate
 cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
