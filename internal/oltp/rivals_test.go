@@ -13,11 +13,12 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/stats"
 	"xidlab/internal/rank"
 )
 
 var rivals = flag.String("rivals", "epoch,hekaton,epoch@9177428",
-	"BenchmarkRivals compares the first of these with the others, `VARIANT[@COMMIT],...`")
+	"BenchmarkRivals compares the first of these with the others, `VARIANT[@COMMIT],...`; free is an unsafe upper bound")
 
 // BenchmarkRivals reports throughput ratios in the scorecard's six cases of the store. An iteration takes one
 // sample of each rival in each case, in random order. Each commit has its own process; see docs/store.md.
@@ -37,13 +38,13 @@ func BenchmarkTrace(b *testing.B) {
 	compareRivals(b, []string{fmt.Sprint("trace ", runtime.GOMAXPROCS(0))})
 }
 
-func compareRivals(b *testing.B, cases []string) {
+func compareRivals(b *testing.B, cases []string, buildFlags ...string) {
 	names, binaries := strings.Split(*rivals, ","), map[string]string{}
 	rates := make([][]rank.Series, len(names))
 	for i, name := range names {
 		rates[i] = make([]rank.Series, len(cases))
 		if _, commit, _ := strings.Cut(name, "@"); binaries[commit] == "" {
-			binaries[commit] = build(b, "testdata/sampler", commit)
+			binaries[commit] = build(b, "testdata/sampler", commit, buildFlags...)
 		}
 	}
 	rng := rand.New(rand.NewPCG(1, 0))
@@ -66,13 +67,24 @@ func compareRivals(b *testing.B, cases []string) {
 	b.ReportMetric(0, "ns/op")
 	for i := 1; i < len(names); i++ {
 		mean := rank.Mean(rates[0]).Over(rank.Mean(rates[i]))
-		b.ReportMetric(mean.Median, names[0]+"/"+names[i])
-		line := fmt.Sprintf("over %s: %.3f [%.3f, %.3f]", names[i], mean.Median, mean.Lo, mean.Hi)
+		pair := names[0] + "/" + names[i]
+		b.ReportMetric(mean.Median, pair)
+		printRatio(b, pair, mean)
 		for k, c := range cases {
-			line += fmt.Sprintf("; %s: %.2f", c, rates[0][k].Over(rates[i][k]).Median)
+			if len(cases) > 1 {
+				printRatio(b, pair+"/"+strings.ReplaceAll(c, " ", "/workers="), rates[0][k].Over(rates[i][k]))
+			}
 		}
-		b.Log(line)
 	}
+}
+
+// printRatio writes a median and its 95 % interval as a line of the Go benchmark format, which go run ./paper reads.
+func printRatio(b *testing.B, name string, s stats.Summary) {
+	line := fmt.Sprintf("%-52s %d %.4f ratio", b.Name()+"/"+name, s.N, s.Median)
+	if !s.Short() {
+		line += fmt.Sprintf(" %.4f low %.4f high", s.Lo, s.Hi)
+	}
+	fmt.Println(line)
 }
 
 func must(b *testing.B, err error) {
@@ -88,7 +100,7 @@ func command(b *testing.B, name string, args ...string) *exec.Cmd {
 }
 
 // build compiles the program in the folder source in a commit, or in the working tree if that is "".
-func build(b *testing.B, source, commit string) (binary string) {
+func build(b *testing.B, source, commit string, flags ...string) (binary string) {
 	binary = filepath.Join(b.TempDir(), "sampler.exe")
 	if commit != "" {
 		clone := b.TempDir()
@@ -96,8 +108,9 @@ func build(b *testing.B, source, commit string) (binary string) {
 		must(b, command(b, "git", "-C", clone, "reset", "--quiet", "--hard", commit).Run())
 		must(b, os.CopyFS(filepath.Join(clone, "sampler"), os.DirFS(source)))
 		source = filepath.Join(clone, "sampler")
+		must(b, os.RemoveAll(filepath.Join(source, "current.go")))
 	}
-	must(b, command(b, "go", "build", "-C", source, "-trimpath", "-o", binary).Run())
+	must(b, command(b, "go", append([]string{"build", "-C", source, "-trimpath", "-o", binary}, flags...)...).Run())
 	return binary
 }
 

@@ -1,6 +1,6 @@
 // Command sampler takes the samples of BenchmarkRivals, which also builds it in other commits. For each line
 // "VARIANT WORKLOAD WORKERS SEED" of its input, it prints the commits per second on a new store. For the
-// workload "trace", it prints the transactions per second of a replay.
+// workloads "trace" and "equal-trace", it prints the transactions per second of a replay.
 package main
 
 import (
@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"xidlab/core"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
@@ -25,9 +26,16 @@ const (
 	ballastBytes = 64 << 20
 )
 
+// current.go sets these. They are nil in other commits.
+var (
+	newFree      func() core.Manager
+	lostUpdates  func(error) bool
+	onlySessions func(core.Manager) core.Manager
+)
+
 func main() {
 	defer runtime.KeepAlive(make([]byte, ballastBytes))
-	all, loads := slices.Concat(variants.All, variants.SessionsOnly), oltp.All(oltp.DefaultRows)
+	loads := oltp.All(oltp.DefaultRows)
 	for {
 		var variant, family string
 		var workers int
@@ -35,32 +43,43 @@ func main() {
 		if _, err := fmt.Scanln(&variant, &family, &workers, &seed); err != nil {
 			return
 		}
-		i := slices.IndexFunc(all, func(v variants.Variant) bool { return v.Name == variant })
-		if i < 0 {
-			log.Fatalf("unknown variant %q: xbench list names them", variant)
-		}
 		var load workload.Load
-		if family == "trace" {
-			load = reducedTrace()
+		m, safe := manager(variant)
+		steps := 1
+		if i := slices.Index(oltp.Families(), family); i >= 0 {
+			load = loads[i]
+		} else if !safe {
+			log.Fatalf("%s fails the checks of the trace: give it only to -bench Rivals", variant)
 		} else {
-			load = loads[slices.Index(oltp.Families(), family)]
+			load, steps = reducedTrace(), 16 // its step is about as short as a reading of the time
 		}
-		run, err := load.Start(all[i].New(), workers, seed)
+		if family == "equal-trace" {
+			m = onlySessions(m)
+		}
+		run, err := load.Start(m, workers, seed)
 		if err != nil {
 			log.Fatal(err)
 		}
-		steps := 1
-		if family == "trace" {
-			steps = 16 // its step is about as short as a reading of the time
-		}
 		drive(run, workers, steps, ramp)
 		rate := drive(run, workers, steps, window)
-		if _, err := run.Finish(); err != nil {
+		if _, err := run.Finish(); err != nil && (safe || !lostUpdates(err)) {
 			log.Fatal(err)
 		}
 		runtime.GC() // otherwise it could run beside the sample of another process
 		fmt.Println(rate)
 	}
+}
+
+func manager(name string) (m core.Manager, safe bool) {
+	if name == "free" && newFree != nil {
+		return newFree(), false
+	}
+	all := slices.Concat(variants.All, variants.SessionsOnly)
+	i := slices.IndexFunc(all, func(v variants.Variant) bool { return v.Name == name })
+	if i < 0 {
+		log.Fatalf("unknown variant %q: xbench list names them", name)
+	}
+	return all[i].New(), true
 }
 
 var reducedTrace = sync.OnceValue(func() workload.Load {
