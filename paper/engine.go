@@ -32,7 +32,7 @@ type verb struct {
 // verbs lists the verbs that give a value.
 func verbs() map[string]verb {
 	all := map[string]verb{}
-	for _, some := range []map[string]verb{rowVerbs, costVerbs, machineVerbs, codeVerbs, evidenceVerbs, outputVerbs, scorecardVerbs, predictionVerbs(), exhibitVerbs()} {
+	for _, some := range []map[string]verb{rowVerbs, costVerbs, machineVerbs, codeVerbs, evidenceVerbs, outputVerbs, scorecardVerbs, benchmarkVerbs, predictionVerbs(), exhibitVerbs()} {
 		maps.Copy(all, some)
 	}
 	return all

@@ -245,6 +245,10 @@ func writePlan(w io.Writer) {
 		if s.long {
 			note = " (only with -long)"
 		}
-		fmt.Fprintf(w, "%-10s %s%s\n           %s\n", s.name, s.about, note, strings.Join(s.command(defaultResults), " "))
+		line := strings.Join(s.command(defaultResults), " ")
+		if s.goTest {
+			line = shown(s.command(defaultResults)) // with quotes for the shell
+		}
+		fmt.Fprintf(w, "%-10s %s%s\n           %s\n", s.name, s.about, note, line)
 	}
 }

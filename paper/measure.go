@@ -49,6 +49,13 @@ func measurements(ctx context.Context, j *job, anew, long bool, only []string, s
 			fmt.Fprintf(stdout, "%-10s exists: %s\n", s.name, filepath.Base(there.path))
 			continue
 		}
+		if s.goTest {
+			fmt.Fprintf(stdout, "%-10s %s; about %s\n", s.name, s.about, took(s.usual))
+			if err := s.runBenchmark(ctx, j.root, dir, there, stderr); err != nil {
+				return err
+			}
+			continue
+		}
 		xbench, err := build(ctx, j.root, tools, s.sim, stderr)
 		if err != nil {
 			return err

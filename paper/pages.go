@@ -34,7 +34,7 @@ func claimsPage(claims []claim, s *store) []byte {
 		slices.Sort(from)
 		for i, f := range from {
 			from[i] = path.Base(f)
-			if baseOf(f) == f {
+			if baseOf(f) == f && !strings.HasSuffix(f, benchmarkSuffix) {
 				from[i] = f
 			}
 		}

@@ -20,6 +20,7 @@ type step struct {
 	long    bool     // only if it is asked for: it takes an hour
 	mayMiss bool     // exit code 1 is a result: a missed target
 	mutexes bool     // it needs the copies in mutexFolder
+	goTest  bool     // args are those of the go command, and run a benchmark; see benchmark.go
 	usual   time.Duration
 }
 
@@ -74,6 +75,14 @@ var plan = []step{
 		args: []string{"run", "-workload=txn", "-pinned=true", "-gc=ballast", "-rate=200k,2M", "-duration=40s"}},
 	{name: "ssi", usual: time.Minute, about: "the MVCC store at each isolation level, and SSI tracking alone",
 		args: []string{"run", "-workload=ssi,serializable", "-pinned=true", "-gc=ballast", "-slices=15", "-duration=1m"}},
+	{name: "rivals", usual: 5 * time.Minute, goTest: true, about: "epoch against the fastest designs and an unsafe manager",
+		args: []string{"test", "./internal/oltp", "-run=-", "-bench=Rivals", "-benchtime=61x", "-timeout=30m",
+			"-rivals=epoch,hekaton,osic,pipeline,free"}},
+	{name: "trace", usual: time.Minute, goTest: true, about: "epoch against the fastest designs on the reduced trace",
+		args: []string{"test", "./internal/oltp", "-run=-", "-bench=Trace|Calls", "-benchtime=61x",
+			"-rivals=epoch,hekaton,osic"}},
+	{name: "badger", usual: 8 * time.Minute, goTest: true, about: "what a real Badger gains, and what xbench predicts",
+		args: []string{"test", "-C=example/badger", "-run=-", "-bench=Transfer", "-benchtime=15x", "-timeout=30m"}},
 	{name: "explore", usual: 3 * time.Minute, sim: true, about: "model checking of small programs on every variant",
 		args: []string{"explore"}},
 	{name: "mistakes", usual: 10 * time.Second, sim: true, about: "minimal counterexamples for five bugs of a published design",
@@ -98,6 +107,9 @@ func (s *step) evidence() bool { return s.args[0] != "run" }
 // command is how s is carried out, from the root of the repository, with its result
 // in the folder.
 func (s *step) command(folder string) []string {
+	if s.goTest {
+		return append([]string{"go"}, s.args...)
+	}
 	line := []string{"go", "run"}
 	if s.sim {
 		line = append(line, "-tags", "sim")
@@ -166,7 +178,9 @@ func flagsOf(args []string) map[string]string {
 // without the folder, which is ours.
 func shown(command []string) string {
 	build := "go run ./cmd/xbench "
-	if s := match(command); s != nil && s.sim {
+	if s := match(command); s != nil && s.goTest {
+		build = "go "
+	} else if s != nil && s.sim {
 		build = "go run -tags sim ./cmd/xbench "
 	}
 	return build + format.Command(command[min(1, len(command)):])

@@ -15,6 +15,7 @@ import (
 var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|sessions|store VARIANT [rival] [over=VARIANT] [in=scorecard]: over the baseline, the best other design, or a variant", (*engine).score},
 	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rival|rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
+	"curve":   {"curve work=VALUE VARIANT [interval]: speed-up in the curve over work of the default run", (*engine).curve},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
@@ -108,6 +109,31 @@ func (e *engine) swept(c *call, s style) (value, error) {
 		}
 	}
 	return value{}, fmt.Errorf("%s has no speed-up of %s on %s", f.path, c.args[1], c.args[0])
+}
+
+func (e *engine) curve(c *call, s style) (value, error) {
+	interval, work := c.flag("interval"), c.opt("work")
+	if err := c.want("a variant"); err != nil {
+		return value{}, err
+	}
+	card, f, err := e.card("scorecard")
+	if err != nil {
+		return value{}, err
+	}
+	curve, _ := card.Curve()
+	for _, p := range curve.Points {
+		if x := p.OverBaseline; p.Variant == c.args[0] && p.Value == work {
+			v := numValue(x.Median, s.number(x.Median), f.path)
+			if interval {
+				v = textValue(s.number(x.Lo)+" to "+s.number(x.Hi), f.path)
+			}
+			if x.Unreliable || f.run.Busy {
+				v.doubt = "the machine was busy"
+			}
+			return v, nil
+		}
+	}
+	return value{}, fmt.Errorf("the curve of %s has no speed-up of %s at work=%s", f.path, c.args[0], work)
 }
 
 func (e *engine) endured(c *call, s style) (value, error) {

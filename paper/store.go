@@ -26,13 +26,14 @@ type store struct {
 	files []*file
 }
 
-// A file is one result: a run, or evidence.
+// A file is one result: a run, evidence, or the output of a Go benchmark.
 type file struct {
 	evidence.Origin
 	path     string // with the folder, by slashes
 	step     *step
 	run      *result.Run
 	evidence *evidence.File
+	lines    []benchmarkLine
 	card     *scorecard.Card // of run, once it was needed
 }
 
@@ -69,7 +70,7 @@ func openFolder(s *store) (*store, error) {
 			return nil, fmt.Errorf("results: %s and %s are both results of %s: remove the older one", a.path, b.path, a.step.name)
 		}
 		a, b := s.files[0], s.files[i] // runs come before evidence
-		if x, y := a.Env.Fingerprint(), b.Env.Fingerprint(); x != y && b.run != nil && !s.loose {
+		if x, y := a.Env.Fingerprint(), b.Env.Fingerprint(); x != y && b.evidence == nil && !s.loose {
 			return nil, fmt.Errorf("results: %s and %s were measured on two machines, %s and %s: the documents describe only one", a.path, b.path, x, y)
 		}
 	}
@@ -86,7 +87,10 @@ func order() (names []string) {
 // add reads a file of a machine's folder.
 func (s *store) add(machine, name string) error {
 	at := path.Join(s.dir, machine, name)
+	open := openResult
 	switch {
+	case strings.HasSuffix(name, benchmarkSuffix):
+		open = openBenchmark
 	case path.Ext(name) == ".bench": // beside a run, and made from it
 		if _, err := os.Stat(result.Locate(at)); errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("results: %s has no run beside it: remove it", at)
@@ -97,11 +101,10 @@ func (s *store) add(machine, name string) error {
 	case path.Ext(strings.TrimSuffix(name, ".gz")) != ".json":
 		return fmt.Errorf("results: %s is not an xbench result: remove it", at)
 	}
-	run, found, err := evidence.Open(at)
+	f, err := open(at)
 	if err != nil {
 		return err
 	}
-	f := &file{Origin: evidence.OriginOf(run, found), path: at, run: run, evidence: found}
 	if got := f.Env.Fingerprint(); got != machine {
 		return fmt.Errorf("results: %s is from the machine %s, so it is in the wrong folder", at, got)
 	}
@@ -110,6 +113,14 @@ func (s *store) add(machine, name string) error {
 	}
 	s.files = append(s.files, f)
 	return nil
+}
+
+func openResult(at string) (*file, error) {
+	run, found, err := evidence.Open(at)
+	if err != nil {
+		return nil, err
+	}
+	return &file{Origin: evidence.OriginOf(run, found), path: at, run: run, evidence: found}, nil
 }
 
 // baseOf returns the path of a JSON file without its extensions.

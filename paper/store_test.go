@@ -31,6 +31,9 @@ func TestStoredResults(t *testing.T) {
 		if total += size; size > maxFile {
 			t.Errorf("%s has %d bytes: measure fewer rows in one run", f.path, size)
 		}
+		if f.step.goTest { // its name and format are those of benchmark.go
+			continue
+		}
 		if why := unfitToCommit(f); why != "" {
 			t.Errorf("%s %s", f.path, why)
 		}

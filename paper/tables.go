@@ -31,6 +31,8 @@ func tables() map[string]table {
 		"sessions":  {"main", workloadTable},
 		"ssi":       {"ssi", ssiTable},
 		"endurance": {"endurance", enduranceTable},
+		"rivals":    {"rivals", rivalsTable},
+		"badger":    {"badger", badgerTable},
 		"costs":     {"costs", costsTable},
 		"explore":   {"explore", evidenceTable},
 		"mutants":   {"mutants", evidenceTable},

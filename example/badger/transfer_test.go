@@ -61,7 +61,7 @@ func BenchmarkTransfer(b *testing.B) {
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "\nGains of pipeline, with 95 % intervals")
 	fmt.Fprintln(w, "workload\tover Badger's oracle\tover the example\twork\tpredicted\tpredicted/real\twithout work")
-	logs, worst := 0.0, 1.0
+	worst, means := 1.0, slices.Repeat([]float64{1}, len(trials[0].cpu)) // the geometric mean of each round
 	for _, t := range trials {
 		overOwn, real := ratio(t.real[pipelined], t.real[own]), ratio(t.real[pipelined], t.real[watermarks])
 		work, bare := t.work(b)
@@ -69,15 +69,25 @@ func BenchmarkTransfer(b *testing.B) {
 		miss := predicted.Median / real.Median
 		fmt.Fprintf(w, "%s\t%s\t%s\t%v\t%s\t%.2f\t%.1f\n",
 			t.name(), text(overOwn), text(real), work, text(predicted), miss, bare.Median)
-		if logs += math.Log(overOwn.Median); math.Abs(math.Log(miss)) > math.Abs(math.Log(worst)) {
+		if math.Abs(math.Log(miss)) > math.Abs(math.Log(worst)) {
 			worst = miss
 		}
+		for round := range means {
+			means[round] *= math.Pow(t.real[pipelined][round]/t.real[own][round], 1/float64(len(trials)))
+		}
+		printRatio(b, "oracle/"+t.name(), overOwn)
+		printRatio(b, "watermarks/"+t.name(), real)
+		printRatio(b, "predicted/"+t.name(), predicted)
+		printRatio(b, "bare/"+t.name(), bare)
+		fmt.Printf("%s/work/%s 1 %g sec\n", b.Name(), t.name(), work.Seconds())
 	}
+	mean := stats.Summarize(means)
+	printRatio(b, "mean", mean)
 	if err := w.Flush(); err != nil {
 		b.Fatal(err)
 	}
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(math.Exp(logs/float64(len(trials))), "pipeline/oracle")
+	b.ReportMetric(mean.Median, "pipeline/oracle")
 	b.ReportMetric(worst, "worst-predicted/real")
 }
 
@@ -142,6 +152,15 @@ func ratio(a, b []float64) stats.Summary {
 		ratios[i] = a[i] / b[i]
 	}
 	return stats.Summarize(ratios)
+}
+
+// printRatio writes a median and its 95 % interval as a line of the Go benchmark format, which go run ./paper reads.
+func printRatio(b *testing.B, name string, s stats.Summary) {
+	fmt.Printf("%s/%s %d %.4f ratio", b.Name(), name, s.N, s.Median)
+	if !s.Short() {
+		fmt.Printf(" %.4f low %.4f high", s.Lo, s.Hi)
+	}
+	fmt.Println()
 }
 
 func text(s stats.Summary) string {
