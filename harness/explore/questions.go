@@ -206,7 +206,8 @@ func (q *questions) difference(i int) string {
 	return fmt.Sprintf("%s %s is %s, want %s", q.when(i), what, setText(q.follow[i:]), setText(q.words[i:]))
 }
 
-// when names the guards that the final checks have released before word i, because its value may depend on them.
+// when says at which point of the final checks word i was asked, such as "in the end, after Release(g),". It names each
+// earlier Release, because a horizon can rise when a guard ends.
 func (q *questions) when(i int) string {
 	when := "in the end"
 	for k, name := range q.names[:i] {

@@ -74,9 +74,9 @@ var escapePatterns = map[byte]string{
 
 var escapeSyntax = regexp.MustCompile(`%(-?\d*)(.?)|[^%]+`)
 
-// givenPrefixes compiles a user's prefix several times. Names of users and databases have spaces
-// only if the line matches in no other way, because those of applications often do. In
-// %u@%d, a further @ belongs to the user's name, which is often a mail address.
+// givenPrefixes compiles a user's prefix into four patterns, the strictest first. The strict ones allow no space in the
+// name of a user or a database. So with "%u %a", the text "ann my app" has the user ann and the application "my app".
+// They also prefer a database without @. So with "%u@%d", the text "ann@x.org@shop" has the user ann@x.org.
 func givenPrefixes(setting string) (given []*prefix, err error) {
 	for _, names := range [][2]string{{`\S*?`, `[^\s@]*?`}, {`\S*?`, `\S*?`}, {`.*?`, `[^@]*?`}, {`.*?`, `.*?`}} {
 		p, err := compilePrefix(setting, names[0], names[1])
