@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -109,11 +110,11 @@ func parseBenchmark(name, text string) (*file, error) {
 }
 
 var benchmarkVerbs = map[string]verb{
-	"bench": {"bench RESULT NAME [low|high|interval|time]: the ratio in a line of a Go benchmark", (*engine).bench},
+	"bench": {"bench RESULT NAME [low|high|interval|time] [unit=ratio]: a value in a line of a Go benchmark", (*engine).bench},
 }
 
 func (e *engine) bench(c *call, s style) (value, error) {
-	units, text := []string{"ratio"}, s.number
+	units, text := []string{cmp.Or(c.opt("unit"), "ratio")}, s.number
 	switch {
 	case c.flag("low"):
 		units = []string{"low"}

@@ -35,7 +35,8 @@ func TestBenchmarkKeys(t *testing.T) {
 	for key, want := range map[string]string{
 		"osic": "0.981", "osic low": "0.970", "osic high": "0.990", "osic interval digits=2": "0.97 to 0.99",
 		"osic/ycsb-a/workers=256": "0.920", "osic/ycsb-a/workers=2": "1.01",
-		"osic/ycsb-a/workers=2 interval": "", "osic time": "", "os": "", "osic low high": "",
+		"osic/ycsb-a/workers=2 interval": "", "osic time": "", "os": "", "osic unit=low": "0.970",
+		"osic low high": "",
 	} {
 		if v, err := e.eval("bench rivals Rivals/epoch/" + key); v.text != want || (err == nil) != (want != "") {
 			t.Errorf("%s: %q, %v; want %q", key, v.text, err, want)

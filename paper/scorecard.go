@@ -15,7 +15,7 @@ import (
 var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|sessions|store VARIANT [rival] [over=VARIANT] [in=scorecard]: over the baseline, the best other design, or a variant", (*engine).score},
 	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rival|rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
-	"curve":   {"curve work=VALUE VARIANT [interval]: speed-up in the curve over work of the default run", (*engine).curve},
+	"curve":   {"curve work=VALUE VARIANT [low|interval]: speed-up in the curve over work of the default run", (*engine).curve},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
@@ -112,7 +112,7 @@ func (e *engine) swept(c *call, s style) (value, error) {
 }
 
 func (e *engine) curve(c *call, s style) (value, error) {
-	interval, work := c.flag("interval"), c.opt("work")
+	low, interval, work := c.flag("low"), c.flag("interval"), c.opt("work")
 	if err := c.want("a variant"); err != nil {
 		return value{}, err
 	}
@@ -124,7 +124,9 @@ func (e *engine) curve(c *call, s style) (value, error) {
 	for _, p := range curve.Points {
 		if x := p.OverBaseline; p.Variant == c.args[0] && p.Value == work {
 			v := numValue(x.Median, s.number(x.Median), f.path)
-			if interval {
+			if low {
+				v = numValue(x.Lo, s.number(x.Lo), f.path)
+			} else if interval {
 				v = textValue(s.number(x.Lo)+" to "+s.number(x.Hi), f.path)
 			}
 			if x.Unreliable || f.run.Busy {

@@ -3,6 +3,7 @@ package main
 import (
 	"testing"
 
+	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -17,5 +18,28 @@ func TestScorecardKeys(t *testing.T) {
 		if v, err := e.eval(key); v.text != want || (err == nil) != (want != "") {
 			t.Errorf("%s: %q, %v; want %q", key, v.text, err, want)
 		}
+	}
+}
+
+func TestCurveKeys(t *testing.T) {
+	run := scorecardtest.Run(scorecardtest.Three()...)
+	for work, gain := range map[string]float64{"0": 2.5, "20us": 1.25} {
+		for variant, speed := range map[string]float64{"rwmutex": 1, "epoch": gain, "sharded": 1.1} {
+			run.Work = append(run.Work, scorecardtest.Row(variant, "ycsb-a", 2, 9, speed, result.Param{Key: "work", Value: work}))
+		}
+	}
+	e := &engine{store: &store{files: []*file{{step: match(run.Command), run: run}}}}
+	for key, want := range map[string]string{
+		"work=0 epoch": "2.50", "work=20us epoch": "1.25", "work=20us sharded": "1.10",
+		"work=20us epoch interval": "1.25 to 1.25", "work=20us epoch low": "1.25",
+		"work=5us epoch": "", "epoch": "", "work=0 nobody": "",
+	} {
+		if v, err := e.eval("curve " + key); v.text != want || (err == nil) != (want != "") {
+			t.Errorf("%s: %q, %v; want %q", key, v.text, err, want)
+		}
+	}
+	run.Busy = true
+	if v, err := e.eval("curve work=0 epoch"); err != nil || v.doubt == "" {
+		t.Errorf("the figure of a busy machine is %q, %v", v.text, err)
 	}
 }
