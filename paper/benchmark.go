@@ -85,8 +85,8 @@ func parseBenchmark(name, text string) (*file, error) {
 	if err := json.Unmarshal([]byte(strings.TrimPrefix(header, originPrefix)), &f.Origin); err != nil {
 		return nil, fmt.Errorf("%s has a damaged first line", name)
 	}
-	if !slices.Contains(strings.Fields(text), "PASS") {
-		return nil, fmt.Errorf("%s is incomplete", name)
+	if words := strings.Fields(text); !slices.Contains(words, "PASS") || slices.Contains(words, "FAIL") {
+		return nil, fmt.Errorf("%s is incomplete, or its benchmark failed", name)
 	}
 	r := benchfmt.NewReader(strings.NewReader(text), name)
 	for r.Scan() {
@@ -99,6 +99,9 @@ func parseBenchmark(name, text string) (*file, error) {
 				if line.values[v.Unit] = v.Value; !(v.Value >= 0) || math.IsInf(v.Value, 0) {
 					return nil, fmt.Errorf("%s: the %s of %s is negative or not finite", name, v.Unit, line.name)
 				}
+			}
+			if line.values["low"] > line.values["high"] || slices.Contains(f.linesBelow(""), line.name) {
+				return nil, fmt.Errorf("%s: %s appears twice, or has a reversed interval", name, line.name)
 			}
 			f.lines = append(f.lines, line)
 		}

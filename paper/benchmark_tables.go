@@ -36,7 +36,11 @@ func rivalsTable(out *cells, f *file, _ *call, _ style) grid {
 	for _, rival := range rivals {
 		g.head, mean = append(g.head, format.Code(rival)), append(mean, out.benchRatio("rivals", prefix+rival, true))
 	}
-	for _, name := range f.linesBelow(prefix + rivals[0] + "/") {
+	var cases []string // of all rivals, so that a missing line is an error
+	for _, rival := range rivals {
+		cases = append(cases, f.linesBelow(prefix+rival+"/")...)
+	}
+	for _, name := range distinct(cases, func(name string) string { return name }) {
 		workload, workers := params.Cut(name, "workers")
 		row := []string{format.Code(workload), workers}
 		for _, rival := range rivals {

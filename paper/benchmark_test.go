@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
+	"xidlab/harness/report/sample"
 	"xidlab/internal/test/testsize"
 )
 
@@ -62,9 +65,12 @@ func TestBenchmarkTables(t *testing.T) {
 		if err != nil || !strings.HasSuffix(strings.ReplaceAll(v.text, nbsp, " "), c.want) {
 			t.Errorf("%v\n%s\nwant\n%s", err, v.text, c.want)
 		}
-		withoutLast := c.output[:strings.LastIndex(c.output, "Benchmark")]
-		if v, err := benchmarkEngine(t, c.name, withoutLast).eval(key); err == nil {
-			t.Errorf("a missing line gives\n%s", v.text)
+		for line := range strings.Lines(c.output) {
+			if strings.Contains(line, "workers=") {
+				if v, err := benchmarkEngine(t, c.name, strings.Replace(c.output, line, "", 1)).eval(key); err == nil {
+					t.Errorf("without %sthe table is\n%s", line, v.text)
+				}
+			}
 		}
 	}
 }
@@ -72,15 +78,36 @@ func TestBenchmarkTables(t *testing.T) {
 func TestDamagedBenchmarkIsRefused(t *testing.T) {
 	const header = originPrefix + "{}\n"
 	for text, want := range map[string]string{
-		"":                                      "damaged first line",
-		rivalsOutput + "PASS\n":                 "damaged first line",
-		header + rivalsOutput:                   "is incomplete",
-		header + "PASS\n":                       "has no results",
-		header + "BenchmarkX 1 x ratio\nPASS\n": "x.txt:2",
+		"":                                     "damaged first line",
+		rivalsOutput + "PASS\n":                "damaged first line",
+		header + rivalsOutput:                  "is incomplete",
+		header + rivalsOutput + "PASS\nFAIL\n": "failed",
+		header + rivalsOutput + rivalsOutput + "PASS\n": "appears twice",
+		header + "BenchmarkX 1 2 low 1 high\nPASS\n":    "reversed interval",
+		header + "PASS\n":                         "has no results",
+		header + "BenchmarkX 1 x ratio\nPASS\n":   "x.txt:2",
 		header + "BenchmarkX 1 NaN ratio\nPASS\n": "not finite",
 	} {
 		if _, err := parseBenchmark("x.txt", text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %q", text, err, want)
+		}
+	}
+}
+
+// A benchmark is a measurement of speed, so it must come from the machine of the runs.
+func TestBenchmarkOfAnotherMachineIsRefused(t *testing.T) {
+	for cpu, want := range map[string]string{sample.Machine.CPU: "", "Another": "two machines"} {
+		dir := filepath.ToSlash(t.TempDir())
+		sampleResults(t, dir)
+		origin := evidence.Origin{Command: plan[slices.Index(order(), "rivals")].command(dir), Env: sample.Machine}
+		origin.Env.CPU = cpu
+		header, err := json.Marshal(origin)
+		if err != nil {
+			t.Fatal(err)
+		}
+		put(t, dir, origin.Env.Fingerprint()+"/rivals"+benchmarkSuffix, originPrefix+string(header)+"\n"+rivalsOutput+"PASS\n")
+		if _, err := openStore(dir); (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("%s: %v, want %q", cpu, err, want)
 		}
 	}
 }

@@ -3,12 +3,15 @@ package oltp
 import (
 	"encoding/json"
 	"fmt"
+	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // The trace gives a manager with plain calls other work than a manager with only sessions. The two benchmarks of this
@@ -45,10 +48,9 @@ func TestEditsOfTheReplayApply(t *testing.T) {
 	}
 }
 
-// BenchmarkFewerCalls is BenchmarkTrace without extraCalls. A manager with plain calls keeps one advantage: its
-// snapshots at read committed are not registered.
+// BenchmarkFewerCalls is BenchmarkTrace without extraCalls. A manager with plain calls keeps two advantages: its
+// snapshots at read committed are not registered, and an autocommit write is one call.
 func BenchmarkFewerCalls(b *testing.B) {
-	needsWorkingTree(b)
 	edited, overlay := filepath.Join(b.TempDir(), "worker.go"), filepath.Join(b.TempDir(), "overlay.json")
 	original, err := filepath.Abs(replayWorker)
 	must(b, err)
@@ -56,18 +58,24 @@ func BenchmarkFewerCalls(b *testing.B) {
 	must(b, err)
 	testfile.Write(b, edited, withoutExtraCalls(b))
 	testfile.Write(b, overlay, string(text))
-	compareRivals(b, []string{fmt.Sprint("trace ", runtime.GOMAXPROCS(0))}, "-overlay", overlay)
+	compareRivals(b, ofWorkingTree(), []string{fmt.Sprint("trace ", runtime.GOMAXPROCS(0))}, "-overlay", overlay)
 }
 
 // BenchmarkEqualCalls is BenchmarkTrace with exactly the calls of a manager with only sessions, which registers
 // every snapshot.
 func BenchmarkEqualCalls(b *testing.B) {
-	needsWorkingTree(b)
-	compareRivals(b, []string{fmt.Sprint("equal-trace ", runtime.GOMAXPROCS(0))})
+	compareRivals(b, ofWorkingTree(), []string{fmt.Sprint("equal-trace ", runtime.GOMAXPROCS(0))})
 }
 
-func needsWorkingTree(b *testing.B) {
-	if strings.Contains(*rivals, "@") {
-		b.Skip("this benchmark cannot run in another commit: give -rivals without @COMMIT")
+// ofWorkingTree returns the rivals without a commit, because only this tree can change the calls.
+func ofWorkingTree() []string {
+	return slices.DeleteFunc(strings.Split(*rivals, ","), func(name string) bool { return strings.Contains(name, "@") })
+}
+
+// TestSampler runs the tests of the sampler, which go test ./... skips because it lies in testdata.
+func TestSampler(t *testing.T) {
+	testsize.Compiles(t)
+	if out, err := exec.CommandContext(t.Context(), "go", "test", "./testdata/sampler").CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,16 +31,19 @@ func BenchmarkRivals(b *testing.B) {
 			cases = append(cases, fmt.Sprint(family, " ", workers))
 		}
 	}
-	compareRivals(b, cases)
+	compareRivals(b, strings.Split(*rivals, ","), cases)
 }
 
 // BenchmarkTrace does the same for the reduced form of the built-in trace, which the scorecard's column has.
 func BenchmarkTrace(b *testing.B) {
-	compareRivals(b, []string{fmt.Sprint("trace ", runtime.GOMAXPROCS(0))})
+	compareRivals(b, strings.Split(*rivals, ","), []string{fmt.Sprint("trace ", runtime.GOMAXPROCS(0))})
 }
 
-func compareRivals(b *testing.B, cases []string, buildFlags ...string) {
-	names, binaries := strings.Split(*rivals, ","), map[string]string{}
+func compareRivals(b *testing.B, names, cases []string, buildFlags ...string) {
+	if len(names) < 2 || slices.Contains(names, "") {
+		b.Fatalf("this benchmark can run %q: give it two variants or more, as in -rivals epoch,hekaton", names)
+	}
+	binaries := map[string]string{}
 	rates := make([][]rank.Series, len(names))
 	for i, name := range names {
 		rates[i] = make([]rank.Series, len(cases))

@@ -43,8 +43,8 @@ func main() {
 		if _, err := fmt.Scanln(&variant, &family, &workers, &seed); err != nil {
 			return
 		}
+		m, safe := manager(variant, family)
 		var load workload.Load
-		m, safe := manager(variant)
 		steps := 1
 		if i := slices.Index(oltp.Families(), family); i >= 0 {
 			load = loads[i]
@@ -52,9 +52,6 @@ func main() {
 			log.Fatalf("%s fails the checks of the trace: give it only to -bench Rivals", variant)
 		} else {
 			load, steps = reducedTrace(), 16 // its step is about as short as a reading of the time
-		}
-		if family == "equal-trace" {
-			m = onlySessions(m)
 		}
 		run, err := load.Start(m, workers, seed)
 		if err != nil {
@@ -70,14 +67,20 @@ func main() {
 	}
 }
 
-func manager(name string) (m core.Manager, safe bool) {
-	if name == "free" && newFree != nil {
+func manager(name, family string) (m core.Manager, safe bool) {
+	if name == "free" {
+		if newFree == nil {
+			log.Fatal("free exists only in the working tree: give it without a commit")
+		}
 		return newFree(), false
 	}
 	all := slices.Concat(variants.All, variants.SessionsOnly)
 	i := slices.IndexFunc(all, func(v variants.Variant) bool { return v.Name == name })
 	if i < 0 {
 		log.Fatalf("unknown variant %q: xbench list names them", name)
+	}
+	if family == "equal-trace" {
+		return onlySessions(all[i].New()), true
 	}
 	return all[i].New(), true
 }
