@@ -42,8 +42,8 @@ func TestSizeAndOrder(t *testing.T) {
 			}
 		}
 		want := "throughput active latency memory against choose correct predicted"
-		if name == "the paper" { // it has a scorecard
-			want = "endurance store workloads " + want
+		if name == "the paper" { // it has a scorecard, with the curve over work
+			want = "endurance store workloads parameters " + want
 		}
 		if got := strings.Join(open, " "); got != want {
 			t.Errorf("%s: open sections: %s", name, got)
