@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"sync/atomic"
@@ -98,7 +99,7 @@ func TestCheckTellsAFailureInTheEnginesCalls(t *testing.T) {
 			`(?s).*\nEndRead\(\d\)  \(!\) `,
 	} {
 		inv := counted(t, faultyWith(bug, enginetest.Options{}))
-		out := inv.says(t, checkMine, exit.Failed, "saved violations/mine-")
+		out := inv.says(t, checkMine, exit.Failed, "saved "+filepath.Join("violations", "mine-"))
 		if !regexp.MustCompile(want).MatchString(out) || bug != "panics" && adapterWords.MatchString(out) {
 			t.Errorf("%s:\n%s", bug, out)
 		}
