@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -30,9 +31,12 @@ const (
 	originPrefix    = "# "
 )
 
+// procsSuffix is the GOMAXPROCS that go test appends to a name.
+var procsSuffix = regexp.MustCompile(`-\d+$`)
+
 // A benchmarkLine is one result in the Go benchmark format.
 type benchmarkLine struct {
-	name   string             // without "Benchmark"
+	name   string             // without "Benchmark" and procsSuffix
 	values map[string]float64 // by unit
 }
 
@@ -40,6 +44,7 @@ type benchmarkLine struct {
 func (s *step) runBenchmark(ctx context.Context, root, dir string, old *file, stderr io.Writer) error {
 	top := pin.ReadTopology()
 	origin := evidence.Origin{Command: s.command(dir), Started: time.Now().UTC(), Env: result.ReadEnv(top, pin.NewClock())}
+	origin.Env.GOMAXPROCS = len(top.Order()) // as xbench records it, or a CPU quota would give another fingerprint
 	var output bytes.Buffer
 	cmd := exec.CommandContext(ctx, "go", s.args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = root, &output, stderr
@@ -94,7 +99,7 @@ func parseBenchmark(name, text string) (*file, error) {
 		case *benchfmt.SyntaxError:
 			return nil, record
 		case *benchfmt.Result:
-			line := benchmarkLine{string(record.Name), map[string]float64{}}
+			line := benchmarkLine{procsSuffix.ReplaceAllString(string(record.Name), ""), map[string]float64{}}
 			for _, v := range record.Values {
 				if line.values[v.Unit] = v.Value; !(v.Value >= 0) || math.IsInf(v.Value, 0) {
 					return nil, fmt.Errorf("%s: the %s of %s is negative or not finite", name, v.Unit, line.name)

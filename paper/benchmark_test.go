@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	"xidlab/harness/evidence"
+	"xidlab/harness/pin"
 	"xidlab/harness/report/sample"
 	"xidlab/internal/test/testsize"
 )
@@ -34,8 +36,9 @@ func benchmarkEngine(t *testing.T, step, output string) *engine {
 }
 
 func TestBenchmarkKeys(t *testing.T) {
-	e := benchmarkEngine(t, "rivals", rivalsOutput)
+	e := benchmarkEngine(t, "rivals", rivalsOutput+"BenchmarkRivals/epoch/mine-64 61 2 ratio\n")
 	for key, want := range map[string]string{
+		"mine": "2.00",
 		"osic": "0.981", "osic low": "0.970", "osic high": "0.990", "osic interval digits=2": "0.97 to 0.99",
 		"osic/ycsb-a/workers=256": "0.920", "osic/ycsb-a/workers=2": "1.01",
 		"osic/ycsb-a/workers=2 interval": "", "osic time": "", "os": "", "osic unit=low": "0.970",
@@ -137,7 +140,13 @@ func BenchmarkRivals(b *testing.B) {
 		}
 	}
 	put(t, root, "internal/oltp/output", rivalsOutput)
+	cpus := len(pin.ReadTopology().Order())
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cpus + 1))
 	call(exitOK, "", "0.870")
+	f, err := openBenchmark(mustGlob(t, root, "results/paper/*/*"+benchmarkSuffix))
+	if err != nil || f.Env.GOMAXPROCS != cpus {
+		t.Errorf("%+v, %v; want the %d CPUs that xbench records, whatever GOMAXPROCS is", f, err, cpus)
+	}
 	if page := get(t, root, "results/README.md"); !strings.Contains(page, "`go test ./internal/oltp -run=- ") {
 		t.Errorf("the command is missing from\n%s", page)
 	}
