@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
+	"xidlab/internal/format"
 	"xidlab/internal/test/testfile"
 )
 
@@ -47,8 +49,16 @@ func TestSaveCheck(t *testing.T) {
 	}
 	for i, name := range []string{"rwmutex", "epoch"} { // as xbench list has them
 		s := &c.Subjects[i]
-		if s.Subject != name || s.Recordings == 0 || s.Operations == 0 || s.Answers == 0 || s.Idle || s.Violation != "" || s.Rate() == 0 {
+		if s.Subject != name || s.Recordings == 0 || s.Operations == 0 || s.Answers == 0 || s.Idle || s.Violation != "" {
 			t.Errorf("%+v", s)
+		}
+		// The file and the table agree on any clock. A coarse one may not have advanced.
+		rate := "-"
+		if s.Rate() > 0 {
+			rate = format.Compact(int(s.Rate()))
+		}
+		if !regexp.MustCompile(`(?m)^ *` + name + ` .* ` + regexp.QuoteMeta(rate) + ` *$`).MatchString(stdout) {
+			t.Errorf("the saved rate of %s is %s, unlike that in\n%s", name, rate, stdout)
 		}
 	}
 }

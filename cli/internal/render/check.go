@@ -22,7 +22,7 @@ func Check(out io.Writer, cfg *stress.Config, subjects []harness.Variant, report
 	for i, r := range reports {
 		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n", subjects[i].Name, r.Cells,
 			format.Compact(r.Ops), format.Compact(r.Answers), format.Percent(float64(r.Overlapped)/float64(max(r.Ops, 1))), format.Compact(r.MetFinish), format.Compact(r.MetGuard), format.Compact(r.Raced),
-			format.Compact(r.Refused), format.Compact(r.TooOld), format.Compact(r.Outlasted), format.Compact(int(float64(r.Ops)/max(r.Judging.Seconds(), 1e-9))))
+			format.Compact(r.Refused), format.Compact(r.TooOld), format.Compact(r.Outlasted), checkRate(r))
 		left += r.Left
 	}
 	if err := w.Flush(); err != nil {
@@ -94,4 +94,13 @@ func span(o *check.Operation, clock string) string {
 		return fmt.Sprintf("from %d %s on", o.Call, clock)
 	}
 	return fmt.Sprintf("%d to %d %s", o.Call, *o.Return, clock)
+}
+
+// checkRate formats the operations checked per second. A short check can end within one tick of a coarse clock, and then
+// has no rate.
+func checkRate(r *stress.Report) string {
+	if r.Judging <= 0 {
+		return "-"
+	}
+	return format.Compact(int(float64(r.Ops) / r.Judging.Seconds()))
 }

@@ -1,0 +1,23 @@
+package render
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/harness"
+	"xidlab/harness/stress"
+)
+
+func TestCheckRate(t *testing.T) {
+	for judging, want := range map[time.Duration]string{0: "-", time.Millisecond: "2.5M", 2 * time.Second: "1250"} {
+		r := &stress.Report{Coverage: stress.Coverage{Ops: 2500}, Recording: time.Second, Judging: judging}
+		var out strings.Builder
+		if err := Check(&out, &stress.Config{}, []harness.Variant{{Name: "mine"}}, []*stress.Report{r}, nil); err != nil {
+			t.Fatal(err)
+		}
+		if row := strings.Fields(strings.Split(out.String(), "\n")[1]); row[len(row)-1] != want {
+			t.Errorf("checked for %v: the row %q does not end in %q", judging, row, want)
+		}
+	}
+}
