@@ -53,6 +53,7 @@ type engine struct {
 	Options
 	mu      sync.Mutex
 	readers []int // by timestamp; the last one is that of the latest commit
+	inUse   []int // the timestamps that have readers, in order
 	oldest  int   // no earlier timestamp has a reader
 	cached  bool  // oldest is up to date
 }
@@ -70,7 +71,7 @@ func (e *engine) StartRead() uint64 {
 	defer e.mu.Unlock()
 	ts := len(e.readers) - 1
 	e.gap(LateRegistration)
-	e.readers[ts]++
+	e.setReaders(ts, e.readers[ts]+1)
 	return uint64(ts)
 }
 
@@ -83,7 +84,17 @@ func (e *engine) EndRead(ts uint64) {
 	} else {
 		e.gap(LostRelease)
 	}
-	e.readers[ts], e.cached = n, false
+	e.setReaders(int(ts), n)
+	e.cached = false
+}
+
+func (e *engine) setReaders(ts, n int) {
+	e.readers[ts] = n
+	if i, found := slices.BinarySearch(e.inUse, ts); n > 0 && !found {
+		e.inUse = slices.Insert(e.inUse, i, ts)
+	} else if n <= 0 && found {
+		e.inUse = slices.Delete(e.inUse, i, i+1)
+	}
 }
 
 func (e *engine) Commit(apply func(ts uint64)) {

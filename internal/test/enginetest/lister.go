@@ -14,10 +14,8 @@ func (l lister) Commit(apply func(ts uint64)) {
 func (l lister) ListReaders() (timestamps []uint64, from uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for ts, n := range l.readers {
-		if n > 0 {
-			timestamps = append(timestamps, uint64(ts)+l.Offset)
-		}
+	for _, ts := range l.inUse {
+		timestamps = append(timestamps, uint64(ts)+l.Offset)
 	}
 	l.gap(LateList)
 	return timestamps, uint64(len(l.readers)-1) + l.Offset
