@@ -111,11 +111,19 @@ func limits(workers int) record.Limits {
 // It changes GOMAXPROCS and the Go GC settings of the whole process while it
 // runs.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
+	return runWith(ctx, cfg, check.Check)
+}
+
+// runWith is Run with the given history checker. A test passes one that takes time on a fake clock.
+func runWith(ctx context.Context, cfg Config, checker func(*history.History) *check.Verdict) (*Report, error) {
 	if cfg.Interleave {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 		cfg.Clocks = []*record.Clock{record.NewYieldingCounter()}
 	}
-	s := &stress{cfg: cfg, until: time.Now().Add(cfg.Budget), began: time.Now(), rep: &Report{}, unsupported: map[string]int{}}
+	s := &stress{
+		cfg: cfg, checker: checker, until: time.Now().Add(cfg.Budget), began: time.Now(),
+		rep: &Report{}, unsupported: map[string]int{},
+	}
 	err := s.rounds(ctx)
 	for _, m := range cfg.Modes {
 		s.rep.Memory = max(s.rep.Memory, limits(m.Workers).Bytes(m.Workers))
@@ -130,6 +138,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 
 type stress struct {
 	cfg          Config
+	checker      func(*history.History) *check.Verdict
 	began, until time.Time
 	rep          *Report
 	unsupported  map[string]int // by load: the fewest workers with which it does not run
@@ -274,7 +283,7 @@ func (s *stress) cell(ctx context.Context, p pair, clock *record.Clock, seed uin
 		return err
 	}
 	recorded := time.Now()
-	verdict := check.Check(all)
+	verdict := s.checker(all)
 	s.rep.Judging += time.Since(recorded)
 	s.rep.Recording += recorded.Sub(began)
 	s.rep.Cells++

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/harness/check"
 	"xidlab/harness/history"
 	"xidlab/harness/pin"
 	"xidlab/harness/record"
@@ -140,7 +141,8 @@ func TestEverything(t *testing.T) {
 	}
 	cfg := parallel(interleaved(sound, append(allLoads(), l)...), testsize.Pick(1, 20))
 	rep, _ := runSound(t, cfg)
-	if rep.Ops == 0 || rep.Answers == 0 || rep.Left != 0 || rep.Recording <= 0 || rep.Judging <= 0 || rep.Memory <= 0 || rep.Cells+len(rep.Notes)*len(cfg.Modes) != len(cfg.Loads)*len(cfg.Modes) {
+	if rep.Ops == 0 || rep.Answers == 0 || rep.Left != 0 || rep.Memory <= 0 ||
+		rep.Cells+len(rep.Notes)*len(cfg.Modes) != len(cfg.Loads)*len(cfg.Modes) {
 		t.Errorf("report %+v", rep)
 	}
 }
@@ -171,6 +173,22 @@ func TestBudget(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestTimes: on a fake clock, the report adds up the time of all recordings and, separately, of all checks.
+func TestTimes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		cfg := interleaved(func() core.Manager { return slow{sound()} }, noticing{}, noticing{}, noticing{})
+		rep, err := runWith(t.Context(), cfg, func(h *history.History) *check.Verdict {
+			time.Sleep(time.Hour)
+			return check.Check(h)
+		})
+		took := time.Since(began)
+		if err != nil || rep.Judging != 3*time.Hour || rep.Recording == 0 || rep.Recording+rep.Judging != took {
+			t.Errorf("took %v, %+v, error %v", took, rep, err)
+		}
+	})
 }
 
 // A failing manager calls fail in its hundredth Commit.

@@ -96,8 +96,8 @@ func span(o *check.Operation, clock string) string {
 	return fmt.Sprintf("%d to %d %s", o.Call, *o.Return, clock)
 }
 
-// checkRate formats the operations checked per second. A short check can end within one tick of a coarse clock, and then
-// has no rate.
+// checkRate formats the operations checked per second. A short check can end within one tick of a coarse clock, and
+// then has no rate.
 func checkRate(r *stress.Report) string {
 	if r.Judging <= 0 {
 		return "-"
