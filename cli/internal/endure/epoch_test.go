@@ -91,7 +91,8 @@ func TestEpochIsSteady(t *testing.T) {
 				t.Logf("Grows:%v Stalls:%v Short:%v after %.1f s, peak heap %d MiB, longest stall %.1f s",
 					e.Grows, e.Stalls, e.Short, e.Seconds, e.PeakHeap>>20, e.LongestStall)
 				if e.Grows || e.Stalls || e.Short || e.Violation != "" {
-					t.Error("not steady", e.Violation)
+					t.Errorf("not steady; the longest transaction was open for %.1f s %s",
+						e.Latency.Max/float64(time.Second), e.Violation)
 				}
 			})
 		}
