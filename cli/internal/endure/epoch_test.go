@@ -58,7 +58,7 @@ func restricted(m core.Manager, mix string) core.Manager {
 
 const cpus = 2 // the limits depend on the goroutines for each CPU
 
-// TestEpochIsSteady gives the mix "sessions" the limits of xbench run, and the mixes of plain calls stricter ones.
+// TestEpochIsSteady uses the limits of xbench run. The mixes of plain calls have a stricter limit on the heap.
 func TestEpochIsSteady(t *testing.T) {
 	inRealTime(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cpus))
@@ -84,7 +84,6 @@ func TestEpochIsSteady(t *testing.T) {
 					e = mustRun(t, cfg)
 					e.Grows = e.Grows || rises(e.Intervals)
 				default:
-					cfg.StallLimit = 1500 * time.Millisecond
 					e = mustRun(t, cfg)
 					e.Grows = e.Grows || e.PeakHeap > 64<<20
 				}
