@@ -30,6 +30,10 @@ type Engine interface {
 
 	// Commit obtains a timestamp, calls apply with it, and publishes it. apply writes the timestamp into
 	// the transaction's rows. It must run once before Commit returns, and may run on another goroutine.
+	//
+	// The calls of apply are not ordered: that of a later timestamp may begin and end first. A store that checks for
+	// conflicts or appends to a log in timestamp order needs a further stage, such as CommitOrdered of
+	// xidlab/variants/pipeline. The adapter calls no such stage, so xbench does not check it.
 	Commit(apply func(ts uint64))
 
 	// Discardable returns a timestamp that is not above that of any current or future reader. If no reader

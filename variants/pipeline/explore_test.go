@@ -20,6 +20,8 @@ type scene struct {
 
 func (s *scene) commit() { s.Commit(func(uint64) {}) }
 
+func (s *scene) commitOrdered() { _ = s.CommitOrdered(accept, func(uint64) {}) }
+
 func (s *scene) read() {
 	ts := s.StartRead()
 	s.open = append(s.open, ts)
@@ -44,11 +46,11 @@ func (s *scene) check() {
 	}
 }
 
-// play returns a function that makes the calls which the letters name: commit, read, end and scan.
+// play returns a function that makes the calls which the letters name: commit, ordered commit, read, end and scan.
 func (s *scene) play(calls string) func() {
 	return func() {
 		for _, call := range calls {
-			map[rune]func(){'c': s.commit, 'r': s.read, 'e': s.end, 's': s.scan}[call]()
+			map[rune]func(){'c': s.commit, 'o': s.commitOrdered, 'r': s.read, 'e': s.end, 's': s.scan}[call]()
 		}
 	}
 }
@@ -64,6 +66,7 @@ func (s *scene) finish() {
 var (
 	single  = Options{Shards: 1, Bucket: 1, Share: 1, Spins: 1}
 	shared  = Options{Shards: 1, Bucket: 1, Share: 2, Spins: 1}
+	roomy   = Options{Shards: 1, Bucket: 1, Share: 3, Spins: 1}
 	sharded = Options{Shards: 2, Bucket: 1, Share: 1, Spins: 1}
 )
 
@@ -104,6 +107,15 @@ func TestInterleavings(t *testing.T) {
 		{"a slow scan beside a later one", single, "", []string{"r", "s", "cs"}},
 		{"a reader meets a claimed word", shared, "", []string{"r", "r", "cs"}},
 		{"readers of one timestamp swap their words", sharded, "r", []string{"e", "re"}},
+
+		// Each CAS loses against each other writer of its word. The programs above cover the list of tables.
+		{"two scans raise the floor", single, "c", []string{"r", "s", "cs"}},
+		{"two readers claim one word", single, "", []string{"r", "cr"}},
+		{"two readers join one word", roomy, "r", []string{"r", "r"}},
+		{"a reader joins a word that its last reader leaves", shared, "r", []string{"r", "ecs"}},
+		{"a reader leaves a word that another joins", roomy, "rr", []string{"e", "r"}},
+		{"two readers leave one word", shared, "rr", []string{"e", "e"}},
+		{"two scans seal one table", single, "rcre", []string{"s", "s", "r"}},
 	} {
 		if stats := search(t, sched.Config{}, c.sizes, c.setup, c.threads...); !stats.Complete || stats.Executions < 2 {
 			t.Errorf("%s: %+v", c.about, stats)
@@ -113,7 +125,7 @@ func TestInterleavings(t *testing.T) {
 
 // A reader and a scan finish, wherever the first thread stops for ever.
 func TestReadersAreLockFree(t *testing.T) {
-	for _, threads := range [][]string{{"r", "res"}, {"s", "res"}, {"c", "res"}} {
+	for _, threads := range [][]string{{"r", "res"}, {"s", "res"}, {"c", "res"}, {"o", "res"}} {
 		steps := search(t, sched.Config{}, single, "rcre", threads...).Longest
 		for after := range steps {
 			search(t, sched.Config{Suspend: &sched.Suspension{After: after}}, single, "rcre", threads...)
@@ -132,6 +144,59 @@ func TestReadersAreLockFree(t *testing.T) {
 	})
 }
 
+// A reader that loses a CAS tries the same word again, so it adds no table while that word has room.
+func TestLostCASAddsNoTable(t *testing.T) {
+	var s *scene
+	program := func() []func() {
+		s = &scene{Engine: With(roomy)}
+		s.read()
+		return []func(){s.read, s.read}
+	}
+	sched.Explore(t.Context(), sched.Config{}, program, func(e *sched.Execution) bool {
+		if n := words(s.Engine); e.Failure() != nil || n != 1 {
+			t.Fatalf("in the schedule %v, three readers have %d words: %v", e.Schedule(), n, e.Failure())
+		}
+		return true
+	})
+}
+
+// A goroutine that runs alone and stays on one processor takes the fast paths. Only a scan reads other shards.
+func TestStepsOfFastPaths(t *testing.T) {
+	const claim, join, leave, commit, lock, raise = 6, 4, 3, 4, 2, 3
+	for _, shards := range []int{1, 64} {
+		scan := raise + shards*(1+8) // the list of tables, and one bucket
+		for calls, most := range map[string]int{
+			"r": claim, "rr": claim + join, "re": claim + leave, "c": commit, "o": commit + lock, "cs": commit + scan,
+		} {
+			program := func() []func() { return []func(){(&scene{Engine: With(Options{Shards: shards})}).play(calls)} }
+			for processor := range shards {
+				steps := 0
+				for _, d := range onProcessor(program, processor) {
+					if !d.Choice {
+						steps++
+					}
+				}
+				if steps == 0 || steps > most {
+					t.Fatalf("%q takes %d steps in shard %d of %d; want at most %d", calls, steps, processor, shards, most)
+				}
+			}
+		}
+	}
+}
+
+// onProcessor returns the schedule of a program with one thread, in which sync.Processor always has the given result.
+func onProcessor(program sched.Program, processor int) (s sched.Schedule) {
+	for {
+		s = sched.Rerun(program, s).Schedule()
+		other := slices.IndexFunc(s, func(d sched.Decision) bool { return d.Choice && d.N != processor })
+		if other < 0 {
+			return s
+		}
+		s = append(s[:other:other], sched.Decision{Choice: true, N: processor})
+	}
+}
+
 func TestMutants(t *testing.T) {
-	mutationtest.Mutate(t, ".", "pipeline.mutants", "sim").Kill(t, "TestInterleavings|TestReadersAreLockFree")
+	mutationtest.Mutate(t, ".", "pipeline.mutants", "sim").Kill(t,
+		"TestInterleavings|TestReadersAreLockFree|TestLostCASAddsNoTable|TestStepsOfFastPaths|TestCommitInterleavings")
 }

@@ -24,10 +24,8 @@ func words(e *Engine) (n int) {
 func TestAgainstListOfReaders(t *testing.T) {
 	for seed := range uint64(8) {
 		rng := rand.New(rand.NewPCG(seed, 0))
-		e := With([]Options{{}, {Shards: 2, Bucket: 1, Share: 2}}[seed%2])
-		latest := []uint64{0, 1<<47 - 100, 1<<48 - 100, 1<<58 - 100}[seed/2]
-		e.latest.Store(latest)
-		e.visible.Store(latest)
+		latest := []uint64{0, 1<<47 - 100, 1<<48 - 100, 1<<62 - 100}[seed/2]
+		e := With([]Options{{Recovered: latest}, {Shards: 2, Bucket: 1, Share: 2, Recovered: latest}}[seed%2])
 		var open []uint64
 		for step := range 2000 {
 			switch call, rising := rng.IntN(10), step/250%2 == 0; {

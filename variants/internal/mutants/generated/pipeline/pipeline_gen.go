@@ -8,6 +8,9 @@ package pipeline
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
+	"maps"
 	"math/bits"
 	"runtime"
 	"slices"
@@ -16,50 +19,46 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-type Engine struct {
-	readers  []shard
-	sizes    Options
-	floor    atomic.Uint64
-	_        [128]byte
-	latest   atomic.Uint64
-	visible  atomic.Uint64
-	sleepers atomic.Int64
-	_        [128]byte
-	mu       sync.Mutex
-	asleep   sync.Cell[map[uint64]*sync.Mutex]
-}
-
-type Options struct {
-	Shards int
-	Bucket int
-	Share  int
-	Spins  int
-}
-
-func New() *Engine {
-	return With(Options{})
-}
-
-func With(o Options) *Engine {
-	o.Shards = 1 << bits.Len(uint(cmp.Or(max(o.Shards, 0), runtime.GOMAXPROCS(0))-1))
-	o.Bucket = cmp.Or(max(o.Bucket, 0), 8)
-	o.Share = min(cmp.Or(max(o.Share, 0), claimed), claimed-1)
-	o.Spins = cmp.Or(max(o.Spins, 0), 2000)
-	e := &Engine{readers: make([]shard, o.Shards), sizes: o}
-	for i := range e.readers {
-		e.readers[i].tables.Store(&[]table{newTable(0, o.Bucket)})
-	}
-	*e.asleep.Write() = map[uint64]*sync.Mutex{}
-	return e
-}
-
 func (e *Engine) Commit(apply func(ts uint64)) {
+	e.finish(e.obtain(), apply)
+}
+
+func (e *Engine) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) error {
+	ts, refusal := e.order(step)
+	if refusal != nil {
+		apply = func(uint64) {}
+	}
+	e.finish(ts, apply)
+	return refusal
+}
+
+func (e *Engine) order(step func(ts uint64) error) (ts uint64, refusal error) {
+	e.ordering.Lock()
+	defer e.ordering.Unlock()
+	ts, returned := e.obtain(), false
+	defer e.stopUnless(&returned, ts)
+	refusal = step(ts)
+	returned = true
+	return ts, refusal
+}
+
+func (e *Engine) obtain() uint64 {
 	ts := e.latest.Add(1)
+	if ts >= stopped {
+		e.panicStopped()
+	}
+	return ts
+}
+
+func (e *Engine) finish(ts uint64, apply func(ts uint64)) {
+	returned := false
+	defer e.stopUnless(&returned, ts)
 	if fault.On == "pipeline/publishes-before-apply" {
 		defer apply(ts)
 	} else {
 		apply(ts)
 	}
+	returned = true
 	for spins := e.sizes.Spins; fault.On == "pipeline/overtakes" && (e.visible.Load() > ts) ||
 		fault.On != "pipeline/overtakes" && (e.visible.Load() != ts-1); {
 		if spins--; spins == 0 || e.sleepers.Load() > 0 {
@@ -89,38 +88,150 @@ func (e *Engine) Commit(apply func(ts uint64)) {
 	}
 }
 
+type sleeper struct {
+	woken  sync.Mutex
+	failed sync.Cell[bool]
+}
+
 func (e *Engine) sleep(ts uint64) {
-	published := new(sync.Mutex)
-	published.Lock()
+	s := new(sleeper)
+	s.woken.Lock()
 	e.mu.Lock()
-	(*e.asleep.Write())[ts] = published
+	(*e.asleep.Write())[ts] = s
 	e.sleepers.Add(1)
 	if fault.On == "pipeline/sleeps-without-looking" {
 	} else {
 		e.publishSleepers()
 	}
+	e.failSleeper(ts)
 	e.mu.Unlock()
 	if fault.On == "pipeline/returns-unpublished" {
 	} else {
-		published.Lock()
-		defer published.Unlock()
+		s.woken.Lock()
+		defer s.woken.Unlock()
+		if *s.failed.Read() {
+			e.panicStopped()
+		}
 	}
 }
 
 func (e *Engine) publishSleepers() {
-	asleep := *e.asleep.Write()
+	asleep := *e.asleep.Read()
 	for ts := e.visible.Load() + 1; asleep[ts] != nil; ts++ {
 		if fault.On == "pipeline/wakes-before-publishing" {
-			e.sleepers.Add(-1)
-			asleep[ts].Unlock()
+			e.wake(ts)
 			e.visible.Store(ts)
 		} else {
 			e.visible.Store(ts)
-			e.sleepers.Add(-1)
-			asleep[ts].Unlock()
+			e.wake(ts)
 		}
-		delete(asleep, ts)
 	}
+}
+
+func (e *Engine) wake(ts uint64) {
+	asleep := *e.asleep.Write()
+	e.sleepers.Add(-1)
+	asleep[ts].woken.Unlock()
+	delete(asleep, ts)
+}
+
+const stopped = 1 << 63
+
+type failure struct {
+	ts    uint64
+	cause error
+}
+
+func (e *Engine) stopUnless(returned *bool, ts uint64) {
+	if *returned {
+		return
+	}
+	switch p := recover().(type) {
+	case nil:
+		e.stop(&failure{ts, errors.New("called runtime.Goexit")})
+	case error:
+		e.stop(&failure{ts, fmt.Errorf("panicked: %w", p)})
+		panic(p)
+	default:
+		e.stop(&failure{ts, fmt.Errorf("panicked: %v", p)})
+		panic(p)
+	}
+}
+
+func (e *Engine) stop(f *failure) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	known := e.failed.Write()
+	if *known == nil {
+		e.latest.Add(stopped)
+	}
+	if *known == nil || f.ts < (*known).ts {
+		*known = f
+	}
+	for _, ts := range slices.Sorted(maps.Keys(*e.asleep.Read())) {
+		e.failSleeper(ts)
+	}
+}
+
+func (e *Engine) failSleeper(ts uint64) {
+	if f := *e.failed.Read(); f != nil && f.ts < ts {
+		*(*e.asleep.Read())[ts].failed.Write() = true
+		e.wake(ts)
+	}
+}
+
+func (e *Engine) panicStopped() {
+	e.mu.Lock()
+	f := *e.failed.Read()
+	e.mu.Unlock()
+	panic(fmt.Errorf("pipeline: the engine has stopped, because the commit at %d %w; "+
+		"recover the store, and give Options.Recovered to a new engine", f.ts, f.cause))
+}
+
+type Engine struct {
+	readers  []shard
+	sizes    Options
+	floor    atomic.Uint64
+	_        [128]byte
+	latest   atomic.Uint64
+	visible  atomic.Uint64
+	sleepers atomic.Int64
+	_        [128]byte
+	mu       sync.Mutex
+	asleep   sync.Cell[map[uint64]*sleeper]
+	failed   sync.Cell[*failure]
+	_        [128]byte
+	ordering sync.Mutex
+}
+
+type Options struct {
+	Shards    int
+	Bucket    int
+	Share     int
+	Spins     int
+	Recovered uint64
+}
+
+func New() *Engine {
+	return With(Options{})
+}
+
+func With(o Options) *Engine {
+	if o.Recovered >= stopped/2 {
+		panic("pipeline: Options.Recovered is 2^62 or more; shift the store's timestamps below that")
+	}
+	o.Shards = 1 << bits.Len(uint(cmp.Or(max(o.Shards, 0), runtime.GOMAXPROCS(0))-1))
+	o.Bucket = cmp.Or(max(o.Bucket, 0), 8)
+	o.Share = min(cmp.Or(max(o.Share, 0), claimed), claimed-1)
+	o.Spins = cmp.Or(max(o.Spins, 0), 2000)
+	e := &Engine{readers: make([]shard, o.Shards), sizes: o}
+	for i := range e.readers {
+		e.readers[i].tables.Store(&[]table{newTable(0, o.Bucket)})
+	}
+	*e.asleep.Write() = map[uint64]*sleeper{}
+	e.latest.Store(o.Recovered)
+	e.visible.Store(o.Recovered)
+	return e
 }
 
 func (e *Engine) StartRead() uint64 {
@@ -342,4 +453,4 @@ func (t table) seal() bool {
 	return true
 }
 
-const Edits = 0x806ff670aa8cde0a
+const Edits = 0x6654a341b46918b0

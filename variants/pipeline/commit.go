@@ -1,0 +1,111 @@
+package pipeline
+
+import "xidlab/internal/sync"
+
+// Commit calls apply with a new timestamp, and returns once that is visible.
+//
+// The calls of apply are not ordered: that of a later timestamp may begin and end first. So apply must not check for
+// conflicts, or append to a log that is replayed in order. Use [Engine.CommitOrdered] for both.
+//
+// If apply panics or calls [runtime.Goexit], its timestamp never becomes visible, and the engine stops. Commits with
+// lower timestamps still finish, and readers go on. Every other commit panics with an error that names the cause, and
+// wraps it if it is an error. The store must then recover as after a crash, with a new engine.
+func (e *Engine) Commit(apply func(ts uint64)) { e.finish(e.obtain(), apply) }
+
+// CommitOrdered is like [Engine.Commit], but first calls step with the timestamp. The steps of all commits run one at a
+// time, in the order of their timestamps. A store checks for conflicts and appends to its log there. It writes its rows
+// and waits for the disk in apply, which runs in parallel. A step must not wait for a later commit.
+//
+// If step returns an error, the commit is refused: apply does not run, and no other commit gets that timestamp.
+// CommitOrdered returns the error once all earlier commits are visible, so a retry sees the one that it conflicted with.
+//
+// A panic or Goexit in step stops the engine, as one in apply does. A commit that panics after its step may be in the
+// log, so only recovery decides its outcome. Commit has no step, so use it only for what needs no check and no log.
+func (e *Engine) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) error {
+	ts, refusal := e.order(step)
+	if refusal != nil {
+		apply = func(uint64) {} // I7
+	}
+	e.finish(ts, apply)
+	return refusal
+}
+
+// order obtains a timestamp, and runs its step.
+func (e *Engine) order(step func(ts uint64) error) (ts uint64, refusal error) {
+	e.ordering.Lock() // I6
+	defer e.ordering.Unlock()
+	ts, returned := e.obtain(), false
+	defer e.stopUnless(&returned, ts) // I8: it runs before the Unlock, so no step follows half a log record
+	refusal = step(ts)
+	returned = true
+	return ts, refusal
+}
+
+// obtain returns a new timestamp.
+func (e *Engine) obtain() uint64 {
+	ts := e.latest.Add(1)
+	if ts >= stopped { // I8
+		e.panicStopped()
+	}
+	return ts
+}
+
+// finish calls apply, and returns once ts is visible.
+func (e *Engine) finish(ts uint64, apply func(ts uint64)) {
+	returned := false
+	defer e.stopUnless(&returned, ts)
+	apply(ts)
+	returned = true
+	for spins := e.sizes.Spins; e.visible.Load() != ts-1; { // I1
+		if spins--; spins == 0 || e.sleepers.Load() > 0 {
+			e.sleep(ts)
+			return
+		}
+	}
+	e.visible.Store(ts)
+	if e.sleepers.Load() > 0 { // I2: a sleeper that this misses reads visible later
+		e.mu.Lock()
+		e.publishSleepers()
+		e.mu.Unlock()
+	}
+}
+
+// A sleeper is a commit that has finished its apply, and waits for an earlier one.
+type sleeper struct {
+	woken  sync.Mutex      // locked until the commit is published, or can never be
+	failed sync.Cell[bool] // written before woken is unlocked
+}
+
+// sleep returns once the applied commit ts is visible. It panics if an earlier commit fails.
+func (e *Engine) sleep(ts uint64) {
+	s := new(sleeper)
+	s.woken.Lock()
+	e.mu.Lock()
+	(*e.asleep.Write())[ts] = s
+	e.sleepers.Add(1)   // before it reads visible, while the predecessor writes visible before it reads sleepers
+	e.publishSleepers() // I2: so at least one of the two sees the other
+	e.failSleeper(ts)   // I8: a failure that this misses finds the sleeper
+	e.mu.Unlock()
+	s.woken.Lock() // waits for the Unlock in wake
+	defer s.woken.Unlock()
+	if *s.failed.Read() {
+		e.panicStopped()
+	}
+}
+
+// publishSleepers publishes and wakes the sleepers that follow visible without a gap. The caller holds mu.
+func (e *Engine) publishSleepers() {
+	asleep := *e.asleep.Read()
+	for ts := e.visible.Load() + 1; asleep[ts] != nil; ts++ {
+		e.visible.Store(ts) // before the commit wakes, so that a reader sees it once it has returned
+		e.wake(ts)
+	}
+}
+
+// wake ends the sleep of the commit ts. The caller holds mu.
+func (e *Engine) wake(ts uint64) {
+	asleep := *e.asleep.Write()
+	e.sleepers.Add(-1)
+	asleep[ts].woken.Unlock()
+	delete(asleep, ts)
+}
