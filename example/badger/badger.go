@@ -1,4 +1,5 @@
-// Package badger hands out timestamps with two of Badger's watermarks.
+// Package badger hands out timestamps with two of Badger's watermarks. The package internal/managed puts such an
+// engine into a real Badger.
 package badger
 
 import (
@@ -10,8 +11,10 @@ import (
 )
 
 // An Engine has the four methods of xidlab/core/timestamp.Engine. Each watermark has a goroutine
-// that tracks the timestamp up to which everything is done.
+// that tracks the timestamp up to which everything is done. As in Badger, readers wait for ever after a commit
+// has panicked.
 type Engine struct {
+	ordering       sync.Mutex // of CommitOrdered; it is locked before mu
 	mu             sync.Mutex // makes timestamps reach each watermark in ascending order
 	latest         uint64
 	reads, commits y.WaterMark
@@ -19,10 +22,14 @@ type Engine struct {
 }
 
 // New returns an engine without any commit.
-func New() *Engine {
-	e := &Engine{closer: z.NewCloser(2)}
+func New() *Engine { return restart(0) }
+
+// restart returns an engine whose commits follow the timestamp recovered.
+func restart(recovered uint64) *Engine {
+	e := &Engine{latest: recovered, closer: z.NewCloser(2)}
 	e.reads.Init(e.closer)
 	e.commits.Init(e.closer)
+	e.commits.SetDoneUntil(recovered)
 	return e
 }
 
@@ -38,15 +45,33 @@ func (e *Engine) StartRead() uint64 {
 
 func (e *Engine) EndRead(ts uint64) { e.reads.Done(ts) }
 
+// Commit does not order the calls of apply.
 func (e *Engine) Commit(apply func(ts uint64)) {
-	e.mu.Lock()
-	e.advanceReads()
-	e.latest++
-	ts := e.latest
-	e.commits.Begin(ts)
-	e.mu.Unlock()
+	ts := e.obtain()
 	apply(ts)
 	e.commits.Done(ts)
+}
+
+// CommitOrdered first runs step, in the order of the timestamps. If that returns an error, apply does not run.
+func (e *Engine) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) error {
+	e.ordering.Lock()
+	ts := e.obtain()
+	refusal := step(ts)
+	e.ordering.Unlock()
+	if refusal == nil {
+		apply(ts)
+	}
+	e.commits.Done(ts)
+	return refusal
+}
+
+func (e *Engine) obtain() uint64 {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.advanceReads()
+	e.latest++
+	e.commits.Begin(e.latest)
+	return e.latest
 }
 
 func (e *Engine) Discardable() uint64 {

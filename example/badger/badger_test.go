@@ -1,6 +1,8 @@
 package badger
 
 import (
+	"errors"
+	"slices"
 	"testing"
 
 	"xidlab/core"
@@ -32,5 +34,26 @@ func BenchmarkEngine(b *testing.B) {
 				}
 			})
 		})
+	}
+}
+
+// A step holds the mutex under which its commit obtained the timestamp, so no later step can begin.
+func TestCommitOrdered(t *testing.T) {
+	e := restart(6)
+	defer e.Close()
+	var calls []uint64
+	for _, refusal := range []error{errors.New("a conflict"), nil} {
+		step := func(ts uint64) error {
+			if calls = append(calls, ts); e.ordering.TryLock() {
+				t.Fatal("another step could run")
+			}
+			return refusal
+		}
+		if err := e.CommitOrdered(step, func(ts uint64) { calls = append(calls, ts) }); err != refusal {
+			t.Errorf("CommitOrdered returns %v; want %v", err, refusal)
+		}
+	}
+	if ts := e.StartRead(); ts != 8 || !slices.Equal(calls, []uint64{7, 8, 8}) {
+		t.Errorf("a reader has %d after the calls %v", ts, calls)
 	}
 }

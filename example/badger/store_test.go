@@ -5,49 +5,55 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"testing"
 
 	badgerdb "github.com/dgraph-io/badger/v4"
 
-	"xidlab/core/timestamp"
-	"xidlab/variants/pipeline"
+	"example.com/badger/internal/managed"
 )
 
-// A manager supplies the timestamps of a real Badger. open returns nil for Badger's own oracle.
+// A manager supplies the timestamps of a real Badger. start is nil for Badger's own oracle.
 type manager struct {
-	name string
-	open func() timestamp.Engine
+	name  string
+	start func(recovered uint64) managed.Engine
 }
 
 var managers = [...]manager{
-	{"oracle", func() timestamp.Engine { return nil }},
-	{"badger", func() timestamp.Engine { return New() }},
-	{"pipeline", func() timestamp.Engine { return pipeline.New() }},
+	{"oracle", nil},
+	{"badger", func(recovered uint64) managed.Engine { return restart(recovered) }},
+	{"pipeline", managed.Pipeline},
 }
 
-// Badger compares each commit with all commits above the discard timestamp, so that must advance often.
-const discardEvery = 32
+// A database is a Badger with any of the managers.
+type database interface {
+	View(body func(*badgerdb.Txn) error) error
+	Update(body func(*badgerdb.Txn) error) error
+	Close() error
+}
 
-// A store is a Badger in memory, whose rows are counters. With an engine, it runs in Badger's managed mode.
+// open keeps the database in memory if dir is empty.
+func (m manager) open(dir string) (database, error) {
+	o := badgerdb.DefaultOptions(dir).WithInMemory(dir == "").WithLogger(nil).WithMetricsEnabled(false)
+	if dir != "" { // the default sizes map 2 GiB of files
+		o = o.WithMemTableSize(8 << 20).WithValueLogFileSize(8 << 20)
+	}
+	if m.start == nil {
+		return badgerdb.Open(o)
+	}
+	return managed.Open(o, m.start)
+}
+
+// A store is a Badger in memory, whose rows are counters.
 type store struct {
-	db     *badgerdb.DB
-	engine timestamp.Engine // or nil
-	rows   int
-
-	added, writers atomic.Uint64 // by committed transactions; the transactions that have tried to commit
-	discarding     sync.Mutex
-	discarded      uint64
+	db    database
+	rows  int
+	added atomic.Uint64 // by committed transactions
 }
 
 func openStore(m manager, rows int) (s *store, err error) {
-	s = &store{engine: m.open(), rows: rows}
-	open := badgerdb.OpenManaged
-	if s.engine == nil {
-		open = badgerdb.Open
-	}
-	s.db, err = open(badgerdb.DefaultOptions("").WithInMemory(true).WithLogger(nil).WithMetricsEnabled(false))
+	s = &store{rows: rows}
+	s.db, err = m.open("")
 	const batch = 1000
 	for first := 0; first < rows && err == nil; first += batch {
 		err = s.transact(true, func(txn *badgerdb.Txn) (err error) {
@@ -61,26 +67,11 @@ func openStore(m manager, rows int) (s *store, err error) {
 }
 
 // transact runs body in a transaction, which it commits if writes is set.
-func (s *store) transact(writes bool, body func(*badgerdb.Txn) error) (err error) {
-	switch {
-	case s.engine == nil && writes:
+func (s *store) transact(writes bool, body func(*badgerdb.Txn) error) error {
+	if writes {
 		return s.db.Update(body)
-	case s.engine == nil:
-		return s.db.View(body)
 	}
-	ts := s.engine.StartRead()
-	txn := s.db.NewTransactionAt(ts, writes)
-	if err = body(txn); err == nil && writes {
-		s.engine.Commit(func(ts uint64) { err = txn.CommitAt(ts, nil) })
-	}
-	txn.Discard()
-	s.engine.EndRead(ts)
-	if writes && s.writers.Add(1)%discardEvery == 0 && s.discarding.TryLock() {
-		s.discarded = max(s.discarded, s.engine.Discardable()) // Badger ends the process if it moves backwards
-		s.db.SetDiscardTs(s.discarded)
-		s.discarding.Unlock()
-	}
-	return err
+	return s.db.View(body)
 }
 
 // close checks that the rows sum to the committed updates.
@@ -98,11 +89,7 @@ func (s *store) close() error {
 	if err == nil && sum != s.added.Load() {
 		err = fmt.Errorf("%w: the rows sum to %d, but commits added %d", errSum, sum, s.added.Load())
 	}
-	err = cmp.Or(err, s.db.Close())
-	if e, ok := s.engine.(*Engine); ok {
-		e.Close()
-	}
-	return err
+	return cmp.Or(err, s.db.Close())
 }
 
 var errSum = errors.New("an update is lost")
@@ -132,14 +119,14 @@ func TestSums(t *testing.T) {
 }
 
 // A twice is an engine whose second commit reuses the timestamp of the first. Badger then sees no conflict.
-type twice struct{ *pipeline.Engine }
+type twice struct{ managed.Engine }
 
-func (e twice) Commit(apply func(ts uint64)) {
-	e.Engine.Commit(func(ts uint64) { apply(max(ts-1, 1)) })
+func (e twice) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) error {
+	return e.Engine.CommitOrdered(func(ts uint64) error { return step(max(ts-1, 1)) }, apply)
 }
 
 func TestSumFindsALostUpdate(t *testing.T) {
-	s, err := openStore(manager{open: func() timestamp.Engine { return twice{pipeline.New()} }}, 1)
+	s, err := openStore(manager{start: func(uint64) managed.Engine { return twice{managed.Pipeline(0)} }}, 1)
 	if err != nil {
 		t.Fatal(err)
 	}

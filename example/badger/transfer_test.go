@@ -62,8 +62,10 @@ func BenchmarkTransfer(b *testing.B) {
 	fmt.Fprintln(w, "\nGains of pipeline, with 95 % intervals")
 	fmt.Fprintln(w, "workload\tover Badger's oracle\tover the example\twork\tpredicted\tpredicted/real\twithout work")
 	worst, means := 1.0, slices.Repeat([]float64{1}, len(trials[0].cpu)) // the geometric mean of each round
+	var gains []stats.Summary
 	for _, t := range trials {
 		overOwn, real := ratio(t.real[pipelined], t.real[own]), ratio(t.real[pipelined], t.real[watermarks])
+		gains = append(gains, overOwn)
 		work, bare := t.work(b)
 		predicted, _ := lab(b, t.name()+"/work="+work.String())
 		miss := predicted.Median / real.Median
@@ -83,6 +85,9 @@ func BenchmarkTransfer(b *testing.B) {
 	}
 	mean := stats.Summarize(means)
 	printRatio(b, "mean", mean)
+	slices.SortFunc(gains, func(a, b stats.Summary) int { return cmp.Compare(a.Median, b.Median) })
+	printRatio(b, "least", gains[0])
+	printRatio(b, "most", gains[len(gains)-1])
 	if err := w.Flush(); err != nil {
 		b.Fatal(err)
 	}

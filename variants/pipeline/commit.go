@@ -17,7 +17,7 @@ func (e *Engine) Commit(apply func(ts uint64)) { e.finish(e.obtain(), apply) }
 // and waits for the disk in apply, which runs in parallel. A step must not wait for a later commit.
 //
 // If step returns an error, the commit is refused: apply does not run, and no other commit gets that timestamp.
-// CommitOrdered returns the error once all earlier commits are visible, so a retry sees the one that it conflicted with.
+// CommitOrdered returns the error once all earlier commits are visible, so a retry sees the conflicting one.
 //
 // A panic or Goexit in step stops the engine, as one in apply does. A commit that panics after its step may be in the
 // log, so only recovery decides its outcome. Commit has no step, so use it only for what needs no check and no log.

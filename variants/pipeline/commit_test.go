@@ -49,7 +49,7 @@ func TestStepsAreOrdered(t *testing.T) {
 					func(ts uint64) error { own = ts; return step(ts) },
 					func(ts uint64) { applied = ts == own; ended.Done() })
 				if visible := e.StartRead(); applied != (err == nil) || applied == (own%3 == 0) || visible < own {
-					t.Errorf("the commit %d returns %v while %d is visible; it has applied: %v", own, err, visible, applied)
+					t.Errorf("commit %d returns %v while %d is visible; applied: %v", own, err, visible, applied)
 				}
 			})
 		}

@@ -177,7 +177,7 @@ func TestStepsOfFastPaths(t *testing.T) {
 					}
 				}
 				if steps == 0 || steps > most {
-					t.Fatalf("%q takes %d steps in shard %d of %d; want at most %d", calls, steps, processor, shards, most)
+					t.Fatalf("%q takes %d steps in shard %d of %d; want %d", calls, steps, processor, shards, most)
 				}
 			}
 		}

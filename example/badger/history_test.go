@@ -1,0 +1,277 @@
+package badger
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"runtime"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	badgerdb "github.com/dgraph-io/badger/v4"
+
+	"example.com/badger/internal/managed"
+	"xidlab/harness/isolation"
+)
+
+// A recorder runs transactions on a Badger on disk, and records their history.
+//
+// Badger does not say which delete a reader has seen. So each write or delete of a row also sets the row's label to its
+// version number. The label is never deleted, and its versions give the order of the row's.
+type recorder struct {
+	t   *testing.T
+	m   manager
+	dir string
+	db  database
+
+	clock   atomic.Int64 // numbers the versions, and the beginnings and ends of transactions
+	mu      sync.Mutex
+	history isolation.History
+}
+
+func rowKey(row uint32) []byte   { return fmt.Appendf(nil, "row%d", row) }
+func labelKey(row uint32) []byte { return fmt.Appendf(nil, "label%d", row) }
+
+func record(t *testing.T, m manager, rows uint32) *recorder {
+	r := &recorder{t: t, m: m, dir: t.TempDir()}
+	for row := range rows {
+		r.history.Keys = append(r.history.Keys, isolation.Key{Name: string(rowKey(row))})
+	}
+	r.open()
+	t.Cleanup(func() { r.must(r.db.Close()) })
+	return r
+}
+
+func (r *recorder) must(err error) {
+	if r.t.Helper(); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *recorder) open() {
+	db, err := r.m.open(r.dir)
+	r.must(err)
+	r.db = db
+}
+
+func (r *recorder) reopen() {
+	r.must(r.db.Close())
+	r.open()
+}
+
+func read(row uint32) isolation.Op   { return isolation.Op{Kind: isolation.ReadRegister, Key: row} }
+func write(row uint32) isolation.Op  { return isolation.Op{Kind: isolation.Write, Key: row} }
+func remove(row uint32) isolation.Op { return isolation.Op{Kind: isolation.Delete, Key: row} }
+
+// run records one transaction, which changes each row at most once. It calls beforeCommit after the operations.
+func (r *recorder) run(beforeCommit func(), ops ...isolation.Op) isolation.Status {
+	x, transact := isolation.Txn{Level: isolation.Serializable, Ops: ops, Invoked: r.clock.Add(1)}, r.db.View
+	for _, op := range ops {
+		if op.Kind != isolation.ReadRegister {
+			transact = r.db.Update
+		}
+	}
+	err := transact(func(txn *badgerdb.Txn) (err error) {
+		for i := range ops {
+			err = cmp.Or(err, r.do(txn, &ops[i]))
+		}
+		beforeCommit()
+		return err
+	})
+	if x.Completed = r.clock.Add(1); errors.Is(err, badgerdb.ErrConflict) {
+		x.Status = isolation.Aborted
+	} else if err != nil {
+		r.t.Error(err)
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.history.Txns = append(r.history.Txns, x)
+	return x.Status
+}
+
+func (r *recorder) do(txn *badgerdb.Txn, op *isolation.Op) error {
+	row, label := rowKey(op.Key), labelKey(op.Key)
+	if op.Kind == isolation.ReadRegister {
+		version, err := get(txn, row)
+		if errors.Is(err, badgerdb.ErrKeyNotFound) {
+			if version, err = get(txn, label); errors.Is(err, badgerdb.ErrKeyNotFound) {
+				return nil // the initial version
+			}
+			op.Gone = true
+		}
+		op.Value = int64(version)
+		return err
+	}
+	op.Value = r.clock.Add(1)
+	version := encode(uint64(op.Value))
+	if op.Kind == isolation.Delete {
+		return cmp.Or(txn.Delete(row), txn.Set(label, version))
+	}
+	return cmp.Or(txn.Set(row, version), txn.Set(label, version))
+}
+
+// judge reads every row after a restart, and decides whether the history is strictly serializable.
+func (r *recorder) judge() isolation.Judgment {
+	r.reopen()
+	replaced := map[int64]int64{} // by version
+	for row := range uint32(len(r.history.Keys)) {
+		r.run(func() {}, read(row))
+		r.must(r.db.View(func(txn *badgerdb.Txn) error {
+			it := txn.NewKeyIterator(labelKey(row), badgerdb.DefaultIteratorOptions)
+			defer it.Close()
+			newer := int64(0)
+			for it.Rewind(); it.Valid(); it.Next() {
+				value, err := it.Item().ValueCopy(nil)
+				if err != nil {
+					return err
+				}
+				version := int64(binary.BigEndian.Uint64(value))
+				replaced[newer], newer = version, version
+			}
+			return nil
+		}))
+	}
+	for _, x := range r.history.Txns {
+		for i, op := range x.Ops {
+			if op.Kind != isolation.ReadRegister && x.Status == isolation.Committed {
+				x.Ops[i].Over, x.Ops[i].Knew = replaced[op.Value], true
+			}
+		}
+	}
+	v, err := isolation.Check(&r.history)
+	r.must(err)
+	return v.Judge(isolation.Model{Level: isolation.Serializable, Order: isolation.RealTimeOrder})
+}
+
+func (r *recorder) requireSerializable() {
+	if j := r.judge(); j.Outcome != isolation.Kept {
+		r.t.Errorf("strict serializability is %v: %s", j.Outcome, j.Reason)
+		for _, a := range j.Anomalies {
+			r.t.Logf("%s:\n%s", a.Name(), strings.Join(a.Because, "\n"))
+		}
+	}
+}
+
+// Workers mix blind writes, deletes, read-modify-writes, write skews and reads of a few rows, around a restart.
+func TestRandomHistories(t *testing.T) {
+	const rows, workers, transactions = 6, 8, 200
+	for _, m := range managers {
+		t.Run(m.name, func(t *testing.T) {
+			r := record(t, m, rows)
+			work := func(round uint64) {
+				var all sync.WaitGroup
+				for worker := range uint64(workers) {
+					rng := rand.New(rand.NewPCG(round, worker))
+					all.Go(func() {
+						for range transactions {
+							a := rng.Uint32N(rows)
+							b := (a + 1 + rng.Uint32N(rows-1)) % rows
+							shapes := [][]isolation.Op{
+								{write(a)}, {remove(a)}, {write(a), remove(b)}, {read(a), write(a)},
+								{read(a), remove(a)}, {read(a), read(b), write(b)}, {read(a), read(b)},
+							}
+							r.run(runtime.Gosched, shapes[rng.IntN(len(shapes))]...)
+						}
+					})
+				}
+				all.Wait()
+			}
+			work(0)
+			r.reopen()
+			work(1)
+			r.requireSerializable()
+		})
+	}
+}
+
+// An overtaken is an engine whose next commit, once hold is set, calls that before its apply. Every engine may run the
+// applies in any order.
+type overtaken struct {
+	managed.Engine
+	hold  *atomic.Pointer[func()]
+	ended func() // follows each apply
+}
+
+func (e overtaken) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) error {
+	return e.Engine.CommitOrdered(step, func(ts uint64) {
+		if hold := e.hold.Swap(nil); hold != nil {
+			(*hold)()
+		}
+		apply(ts)
+		e.ended()
+	})
+}
+
+// An unordered is the mutant that checks for conflicts and writes in apply, as a store does that only calls Commit.
+type unordered struct{ managed.Engine }
+
+func (e unordered) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) (refusal error) {
+	_ = e.Engine.CommitOrdered(func(uint64) error { return nil }, func(ts uint64) {
+		if refusal = step(ts); refusal == nil {
+			apply(ts)
+		}
+	})
+	return refusal
+}
+
+// raceDelete records a delete beside a read-modify-write of its row. The delete obtains the lower timestamp, but its
+// apply runs last. It returns the outcome of the read-modify-write.
+func raceDelete(t *testing.T, m manager, mutant bool) (*recorder, isolation.Status) {
+	var hold atomic.Pointer[func()]
+	held, applied := make(chan struct{}), make(chan struct{}, 3)
+	if start := m.start; start != nil {
+		m.start = func(recovered uint64) managed.Engine {
+			inner := start(recovered)
+			if closer, ok := inner.(*Engine); ok {
+				t.Cleanup(closer.Close)
+			}
+			e := overtaken{inner, &hold, func() { applied <- struct{}{} }}
+			if mutant {
+				return unordered{e}
+			}
+			return e
+		}
+	}
+	r := record(t, m, 1)
+	r.run(func() {}, write(0))
+	hold.Store(new(func() {
+		<-applied // the first write
+		close(held)
+		<-applied // the read-modify-write
+	}))
+	deleted := make(chan struct{})
+	status := r.run(func() {
+		go func() { r.run(func() {}, remove(0)); close(deleted) }()
+		select {
+		case <-held:
+		case <-deleted: // Badger's oracle has no apply to hold
+		}
+	}, read(0), write(0))
+	<-deleted
+	return r, status
+}
+
+func TestDeleteIsNotUndone(t *testing.T) {
+	for _, m := range managers {
+		t.Run(m.name, func(t *testing.T) {
+			r, status := raceDelete(t, m, false)
+			if r.requireSerializable(); status != isolation.Aborted {
+				t.Error("the read-modify-write has committed over the delete")
+			}
+		})
+	}
+}
+
+func TestUnorderedCommitsAreCaught(t *testing.T) {
+	for _, m := range managers[watermarks:] {
+		r, _ := raceDelete(t, m, true)
+		j := r.judge()
+		if j.Outcome != isolation.Violated || j.Anomalies[0].Phenomenon != isolation.LostUpdate {
+			t.Errorf("%s: the checker finds %+v", m.name, j)
+		}
+	}
+}
