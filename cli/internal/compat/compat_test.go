@@ -99,7 +99,7 @@ func TestResult(t *testing.T) {
 		run := load(t, "result.json", result.Load)
 		holds(t, run, testfile.Read(t, "result.json"))
 		writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
-	}, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e")
+	}, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471")
 }
 
 func TestCompressedResult(t *testing.T) {
@@ -112,6 +112,11 @@ func TestResultWithCurve(t *testing.T) {
 	holds(t, load(t, "curve-result.json", result.Load), testfile.Read(t, "curve-result.json"))
 }
 
+func TestResultWithWork(t *testing.T) {
+	unpack(t, "e7292471")
+	holds(t, load(t, "work-result.json", result.Load), testfile.Read(t, "work-result.json"))
+}
+
 func TestEvidence(t *testing.T) {
 	for release, kinds := range map[string][]string{
 		"8fed4c3":  {"explore", "mistakes", "mutants", "check", "isolation", "selftest"},
@@ -119,6 +124,7 @@ func TestEvidence(t *testing.T) {
 		"59fa929":  {"explore", "check", "prediction"},
 		"9177428":  {"check"},
 		"088adb4e": {"check"},
+		"e7292471": {"check"},
 	} {
 		eachRelease(t, func(t *testing.T) {
 			for _, kind := range kinds {
@@ -157,7 +163,7 @@ func TestFailedRecording(t *testing.T) {
 }
 
 func TestGate(t *testing.T) {
-	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e")
+	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471")
 }
 
 func opensGateFiles(t *testing.T) {

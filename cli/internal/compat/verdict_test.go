@@ -16,7 +16,7 @@ import (
 	"xidlab/internal/test/testsize"
 )
 
-var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428", "088adb4e"}
+var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471"}
 
 // verdict returns the recommendation of a run, its scorecard, and the winners of its workloads.
 func verdict(t *testing.T, title, file string) string {

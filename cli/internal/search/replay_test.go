@@ -43,6 +43,8 @@ func TestReplaysOfLaterReleases(t *testing.T) {
 		{"9177428", "epoch/oldest-csn-no-push", "csn-guard", breach},
 		{"088adb4e", "rwmutex/group-one-by-one", "group", explore.NotLinearizable},
 		{"088adb4e", "epoch/csn-from-clock", "csn-overtaken", breach},
+		{"e7292471", "rwmutex/group-one-by-one", "group", explore.NotLinearizable},
+		{"e7292471", "pipeline/overtakes", "only-order", explore.NotLinearizable},
 	} {
 		file := "testdata/" + c.release + "/" + strings.ReplaceAll(c.mutant, "/", "-") + "-" + c.program + ".json"
 		r, err := Replay(t.Context(), file, "xbench", variants.All)
