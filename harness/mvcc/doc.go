@@ -123,9 +123,12 @@
 //
 // The vacuum that removes a burst of versions also frees the arrays that held them. So that hot rows need not allocate,
 // the store keeps up to 4 MiB of spare arrays, plus room for four times the writes between two vacuums. A vacuum of an
-// idle store frees that room. After two vacuums have freed arrays, that can take up to four times the most vacuums
-// between two such ones. An array that is a quarter full counts as in use. With Options.Intervals, the store keeps up
-// to 16 MiB more beside a long reader. These parts are never freed:
+// idle store frees that room. But if vacuums have freed arrays repeatedly, the store keeps the room for the next batch
+// of writes. So a program may call Vacuum up to 512 times after each batch, and its hot rows soon stop allocating.
+// After any history, 512 vacuums in a row free the room if they find no writes, or too few to need it.
+//
+// An array that is a quarter full counts as in use. With Options.Intervals, the store keeps up to 16 MiB more beside a
+// long reader. These parts are never freed:
 //
 //   - Each collection or tenant that was ever read or written takes 384 bytes for each stripe, or 24 KiB by default.
 //     Every vacuum visits those stripes. Lower Options.Stripes if you have thousands of tenants.

@@ -497,6 +497,14 @@ func TestCostFaults(t *testing.T) {
 		"store/rereads-hot-rows":       "TestVacuumCostsFollowWrites",
 		"store/wakes-all-of-a-reader":  "TestReadersWakeOnlyTheirRows",
 		"store/idle-pass-frees-arrays": "TestIdlePassesKeepHotArrays",
+
+		"store/quiet-store-keeps-arrays":   "TestQuietStoreFreesArraysAfterAnyHistory",
+		"store/trickle-is-not-quiet":       "TestQuietStoreFreesArraysAfterAnyHistory",
+		"store/trimmed-store-is-not-quiet": "TestRareBatchesKeepNoArrays",
+		"store/quiet-passes-add-up":        "TestHotRowsKeepArraysAfterAnyHistory",
+		"store/window-never-narrows":       "TestQuietStoreForgetsItsPauses",
+		"store/window-unbounded":           "TestRareBatchesKeepNoArrays",
+		"store/window-spans-one-batch":     "TestLongestPauseThatKeepsArrays",
 	} {
 		if out := tests.Run(t, "", test); out != "" || tests.Run(t, name, test) == "" {
 			t.Errorf("%s must fail exactly with %s; without it, it prints %q", test, name, out)

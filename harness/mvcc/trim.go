@@ -25,11 +25,21 @@ func beyondSlack(capacity, length int) int64 { return max(0, int64(capacity)-sla
 //
 // At first only the last two passes are recent, so an idle vacuum frees the arrays. But a program may call Vacuum
 // several times after each batch. It then causes one trim after another, and the window grows to span its batches.
+//
+// A pass is quiet if it finds no writes, or too few to need the spare memory. After maxQuiet such passes in a row, the
+// pace starts anew: it predicts no writes, so that pass frees the arrays, and its window is narrow again. Nothing else
+// narrows the window, because a program with uneven pauses would have to widen it again and again.
 type pace struct {
-	passes, trimmed int      // how many there were so far, and at the last trim
+	passes, trimmed int      // how many there were since the start, and at the last trim
 	window          int      // recent begins anew after so many passes, and becomes earlier
+	quiet           int      // passes in a row, up to maxQuiet
 	earlier, recent [2]int64 // the two largest figures
 }
+
+const (
+	maxQuiet  = 512
+	maxWindow = 2 * maxQuiet // spans two batches at the longest pause, so that bursts much further apart do not count
+)
 
 func (p *pace) next(written int64) int64 {
 	if p.passes++; p.passes%max(p.window, 1) == 0 {
@@ -101,15 +111,20 @@ func trimmed[E any](s []E) []E {
 func (s *Store[V]) trimIsDue(u *usage) bool {
 	s.growth.Lock()
 	defer s.growth.Unlock()
-	allowed := s.limits.surplus + slack*s.pace.next(u.written)
+	allowed := s.limits.surplus
 	if s.order != nil && s.order.lister != nil {
 		allowed += min(u.parked, slack*s.limits.surplus)
 	}
-	if u.spare <= allowed {
+	if u.written > 0 && u.spare <= allowed+slack*u.written {
+		s.pace.quiet = 0
+	} else if s.pace.quiet++; s.pace.quiet >= maxQuiet {
+		s.pace = pace{quiet: maxQuiet}
+	}
+	if u.spare <= allowed+slack*s.pace.next(u.written) {
 		return false
 	}
 	if s.pace.trimmed != 0 {
-		s.pace.window = max(s.pace.window, 2*(s.pace.passes-s.pace.trimmed))
+		s.pace.window = max(s.pace.window, min(2*(s.pace.passes-s.pace.trimmed), maxWindow))
 	}
 	s.pace.trimmed = s.pace.passes
 	return true
