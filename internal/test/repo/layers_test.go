@@ -124,6 +124,7 @@ harness/plot               : harness/* internal/format internal/oltp internal/sc
 harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/tabulate
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
 harness                    : core core/spec harness/* internal/format internal/lifecycle
+example/badger/internal/managed : variants/pipeline
 example/*                  : core
 docs/figures               :
 paper                      : variants harness harness/* internal/format internal/parameter internal/scorecard internal/tabulate
