@@ -22,6 +22,10 @@ type step struct {
 	mutexes bool     // it needs the copies in mutexFolder
 	goTest  bool     // args are those of the go command, and run a benchmark; see benchmark.go
 	usual   time.Duration
+
+	// ownKernel allows the result to come from another kernel than the runs, on an otherwise equal machine. No figure
+	// may combine it with another result, and the paper must name its kernel.
+	ownKernel bool
 }
 
 const lengthLoads = "ycsb-a/ops=1,ycsb-a/ops=4,ycsb-a/ops=16,ycsb-a/ops=64,ycsb-b/ops=1,ycsb-b/ops=4,ycsb-b/ops=16,ycsb-b/ops=64"
@@ -82,7 +86,8 @@ var plan = []step{
 		args: []string{"test", "./internal/oltp", "-run=-", "-bench=Trace|Calls", "-benchtime=61x",
 			"-rivals=epoch,hekaton,osic"}},
 	{name: "badger", usual: 8 * time.Minute, goTest: true, about: "what a real Badger gains, and what xbench predicts",
-		args: []string{"test", "-C=example/badger", "-run=-", "-bench=Transfer", "-benchtime=15x", "-timeout=30m"}},
+		args:      []string{"test", "-C=example/badger", "-run=-", "-bench=Transfer", "-benchtime=15x", "-timeout=30m"},
+		ownKernel: true},
 	{name: "explore", usual: 3 * time.Minute, sim: true, about: "model checking of small programs on every variant",
 		args: []string{"explore"}},
 	{name: "mistakes", usual: 10 * time.Second, sim: true, about: "minimal counterexamples for five bugs of a published design",
