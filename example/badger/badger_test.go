@@ -37,7 +37,7 @@ func BenchmarkEngine(b *testing.B) {
 	}
 }
 
-// A step holds the mutex under which its commit obtained the timestamp, so no later step can begin.
+// A step holds the mutex under which its commit obtained the timestamp, so no later step can begin. An apply does not.
 func TestCommitOrdered(t *testing.T) {
 	e := restart(6)
 	defer e.Close()
@@ -49,7 +49,13 @@ func TestCommitOrdered(t *testing.T) {
 			}
 			return refusal
 		}
-		if err := e.CommitOrdered(step, func(ts uint64) { calls = append(calls, ts) }); err != refusal {
+		apply := func(ts uint64) {
+			if calls = append(calls, ts); !e.ordering.TryLock() {
+				t.Fatal("an apply delays the next step")
+			}
+			e.ordering.Unlock()
+		}
+		if err := e.CommitOrdered(step, apply); err != refusal {
 			t.Errorf("CommitOrdered returns %v; want %v", err, refusal)
 		}
 	}

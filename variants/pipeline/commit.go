@@ -5,7 +5,8 @@ import "xidlab/internal/sync"
 // Commit calls apply with a new timestamp, and returns once that is visible.
 //
 // The calls of apply are not ordered: that of a later timestamp may begin and end first. So apply must not check for
-// conflicts, or append to a log that is replayed in order. Use [Engine.CommitOrdered] for both.
+// conflicts, or append to a log that is replayed in order. Use [Engine.CommitOrdered] for both. apply must not
+// wait for a later commit to return, because that commit waits for it.
 //
 // If apply panics or calls [runtime.Goexit], its timestamp never becomes visible, and the engine stops. Commits with
 // lower timestamps still finish, and readers go on. Every other commit panics with an error that names the cause, and
@@ -14,10 +15,14 @@ func (e *Engine) Commit(apply func(ts uint64)) { e.finish(e.obtain(), apply) }
 
 // CommitOrdered is like [Engine.Commit], but first calls step with the timestamp. The steps of all commits run one at a
 // time, in the order of their timestamps. A store checks for conflicts and appends to its log there. It writes its rows
-// and waits for the disk in apply, which runs in parallel. A step must not wait for a later commit.
+// and waits for the disk in apply, which runs in parallel.
+//
+// A step cannot check against the rows, because an earlier commit may not have written them yet. So each step must
+// record the keys that it accepts, and check against that record. The example does this.
 //
 // If step returns an error, the commit is refused: apply does not run, and no other commit gets that timestamp.
 // CommitOrdered returns the error once all earlier commits are visible, so a retry sees the conflicting one.
+// A refused commit must leave nothing in the log. So a step or an apply that fails to write must panic.
 //
 // A panic or Goexit in step stops the engine, as one in apply does. A commit that panics after its step may be in the
 // log, so only recovery decides its outcome. Commit has no step, so use it only for what needs no check and no log.

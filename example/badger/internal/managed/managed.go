@@ -1,5 +1,6 @@
 // Package managed runs Badger with the timestamps of xidlab's pipeline, in place of Badger's own oracle. Its
-// transactions remain strictly serializable. Copy this file into your program.
+// transactions keep Badger's isolation: they are strictly serializable, except that iterators allow phantoms. Copy this
+// file into your program.
 package managed
 
 import (
@@ -44,6 +45,9 @@ func Open(o badger.Options, start func(recovered uint64) Engine) (*DB, error) {
 	return &DB{badger: db, engine: start(db.MaxVersion())}, nil
 }
 
+// Badger returns the database for maintenance, such as Sync or RunValueLogGC. Use only View and Update for the rows.
+func (db *DB) Badger() *badger.DB { return db.badger }
+
 // Close closes the database. All transactions must have ended.
 func (db *DB) Close() error {
 	if e, ok := db.engine.(interface{ Close() }); ok {
@@ -55,11 +59,14 @@ func (db *DB) Close() error {
 // View runs body in a read-only transaction.
 func (db *DB) View(body func(*badger.Txn) error) error { return db.transact(false, body) }
 
-// Update runs body in a transaction, and commits it unless body returns an error. body must not commit or discard it.
-// After [badger.ErrConflict], the caller may try again.
+// Update runs body in a transaction, and commits it unless body returns an error. After [badger.ErrConflict], the
+// caller may try again.
 //
 // If Badger fails to write, this and all later updates panic. End the process without Close then, because Close would
 // store the rows that were written so far.
+//
+// body must close its iterators, and must not commit or discard the transaction. Badger reports those mistakes only
+// inside the commit, so they stop all later updates too.
 func (db *DB) Update(body func(*badger.Txn) error) error {
 	err := db.transact(true, func(txn *badger.Txn) error {
 		if err := body(txn); err != nil {

@@ -111,8 +111,31 @@ func TestDiscardFollowsReaders(t *testing.T) {
 	if !errors.Is(err, badger.ErrConflict) {
 		t.Errorf("the older transaction ends with %v", err)
 	}
-	if others(); db.discarded < discardEvery {
-		t.Errorf("Badger discards only up to %d", db.discarded)
-	}
+	others()
 	expect(t, db, "winner")
+	unregistered := db.Badger().NewTransactionAt(0, true)
+	_, _ = unregistered.Get(key)
+	must(t, set("unchecked")(unregistered))
+	if err := unregistered.CommitAt(db.engine.StartRead()+1, nil); err != nil {
+		t.Errorf("Badger still remembers the first commit: %v", err)
+	}
+}
+
+// A falling is an engine whose Discardable is lower each time, which pipeline's may be beside a StartRead.
+type falling struct {
+	Engine
+	next uint64
+}
+
+func (e *falling) Discardable() uint64 { e.next--; return e.next }
+
+func TestDiscardNeverFalls(t *testing.T) {
+	db := open(t, t.TempDir())
+	db.engine = &falling{db.engine, 10}
+	for range 2 * discardEvery {
+		must(t, db.Update(set("any")))
+	}
+	if db.discarded != 9 {
+		t.Errorf("Badger discards up to %d", db.discarded)
+	}
 }
