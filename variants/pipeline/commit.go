@@ -11,7 +11,33 @@ import "xidlab/internal/sync"
 // If apply panics or calls [runtime.Goexit], its timestamp never becomes visible, and the engine stops. Commits with
 // lower timestamps still finish, and readers go on. Every other commit panics with an error that names the cause, and
 // wraps it if it is an error. The store must then recover as after a crash, with a new engine.
-func (e *Engine) Commit(apply func(ts uint64)) { e.finish(e.obtain(), apply) }
+func (e *Engine) Commit(apply func(ts uint64)) {
+	var applying uint64 // the timestamp while apply runs, and otherwise 0
+	defer func() {
+		if applying != 0 {
+			e.abandon(applying, recover())
+		}
+	}()
+	ts := e.latest.Add(1)
+	if ts >= stopped { // I8
+		e.panicStopped()
+	}
+	applying = ts
+	apply(ts)
+	applying = 0
+	for spins := e.sizes.Spins; e.visible.Load() != ts-1; { // I1
+		if spins--; spins == 0 || e.sleepers.Load() > 0 {
+			e.sleep(ts)
+			return
+		}
+	}
+	e.visible.Store(ts)
+	if e.sleepers.Load() > 0 { // I2: a sleeper that this misses reads visible later
+		e.mu.Lock()
+		e.publishSleepers()
+		e.mu.Unlock()
+	}
+}
 
 // CommitOrdered is like [Engine.Commit], but first calls step with the timestamp. The steps of all commits run one at a
 // time, in the order of their timestamps. A store checks for conflicts and appends to its log there. It writes its rows
@@ -26,53 +52,23 @@ func (e *Engine) Commit(apply func(ts uint64)) { e.finish(e.obtain(), apply) }
 //
 // A panic or Goexit in step stops the engine, as one in apply does. A commit that panics after its step may be in the
 // log, so only recovery decides its outcome. Commit has no step, so use it only for what needs no check and no log.
-func (e *Engine) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) error {
-	ts, refusal := e.order(step)
-	if refusal != nil {
-		apply = func(uint64) {} // I7
-	}
-	e.finish(ts, apply)
-	return refusal
-}
-
-// order obtains a timestamp, and runs its step.
-func (e *Engine) order(step func(ts uint64) error) (ts uint64, refusal error) {
+func (e *Engine) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) (refusal error) {
 	e.ordering.Lock() // I6
-	defer e.ordering.Unlock()
-	ts, returned := e.obtain(), false
-	defer e.stopUnless(&returned, ts) // I8: it runs before the Unlock, so no step follows half a log record
-	refusal = step(ts)
-	returned = true
-	return ts, refusal
-}
-
-// obtain returns a new timestamp.
-func (e *Engine) obtain() uint64 {
-	ts := e.latest.Add(1)
-	if ts >= stopped { // I8
-		e.panicStopped()
-	}
-	return ts
-}
-
-// finish calls apply, and returns once ts is visible.
-func (e *Engine) finish(ts uint64, apply func(ts uint64)) {
-	returned := false
-	defer e.stopUnless(&returned, ts)
-	apply(ts)
-	returned = true
-	for spins := e.sizes.Spins; e.visible.Load() != ts-1; { // I1
-		if spins--; spins == 0 || e.sleepers.Load() > 0 {
-			e.sleep(ts)
-			return
+	locked := true
+	defer func() {
+		if locked { // I8: Commit has already stopped the engine, so no step follows half a log record
+			e.ordering.Unlock()
 		}
-	}
-	e.visible.Store(ts)
-	if e.sleepers.Load() > 0 { // I2: a sleeper that this misses reads visible later
-		e.mu.Lock()
-		e.publishSleepers()
-		e.mu.Unlock()
-	}
+	}()
+	e.Commit(func(ts uint64) {
+		refusal = step(ts)
+		locked = false
+		e.ordering.Unlock()
+		if refusal == nil { // I7
+			apply(ts)
+		}
+	})
+	return refusal
 }
 
 // A sleeper is a commit that has finished its apply, and waits for an earlier one.

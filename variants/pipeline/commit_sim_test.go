@@ -98,6 +98,9 @@ func (j *journal) finish() {
 			panic(fmt.Sprintf("the commit %d ends with %v, and the first failure is %d", ts, outcome, j.firstFailed))
 		}
 	}
+	if visible, latest := j.visible.Load(), j.latest.Load(); visible != latest && latest < stopped {
+		panic(fmt.Sprintf("a later commit would wait for ever: %d of %d commits are visible", visible, latest))
+	}
 	before := len(j.outcomes)
 	j.commit(plain)
 	j.commit(ordered)

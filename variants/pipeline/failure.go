@@ -16,12 +16,10 @@ type failure struct {
 	cause error
 }
 
-// stopUnless is deferred by the commit ts before it calls the store. The store's panic or Goexit continues afterwards.
-func (e *Engine) stopUnless(returned *bool, ts uint64) {
-	if *returned {
-		return
-	}
-	switch p := recover().(type) {
+// abandon ends the commit ts, whose apply has not returned. recovered is the result of recover, and so can have any
+// type. The panic or Goexit continues afterwards.
+func (e *Engine) abandon(ts uint64, recovered any) {
+	switch p := recovered.(type) {
 	case nil:
 		e.stop(&failure{ts, errors.New("called runtime.Goexit")})
 	case error:

@@ -20,45 +20,23 @@ import (
 )
 
 func (e *Engine) Commit(apply func(ts uint64)) {
-	e.finish(e.obtain(), apply)
-}
-
-func (e *Engine) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) error {
-	ts, refusal := e.order(step)
-	if refusal != nil {
-		apply = func(uint64) {}
-	}
-	e.finish(ts, apply)
-	return refusal
-}
-
-func (e *Engine) order(step func(ts uint64) error) (ts uint64, refusal error) {
-	e.ordering.Lock()
-	defer e.ordering.Unlock()
-	ts, returned := e.obtain(), false
-	defer e.stopUnless(&returned, ts)
-	refusal = step(ts)
-	returned = true
-	return ts, refusal
-}
-
-func (e *Engine) obtain() uint64 {
+	var applying uint64
+	defer func() {
+		if applying != 0 {
+			e.abandon(applying, recover())
+		}
+	}()
 	ts := e.latest.Add(1)
 	if ts >= stopped {
 		e.panicStopped()
 	}
-	return ts
-}
-
-func (e *Engine) finish(ts uint64, apply func(ts uint64)) {
-	returned := false
-	defer e.stopUnless(&returned, ts)
+	applying = ts
 	if fault.On == "pipeline/publishes-before-apply" {
 		defer apply(ts)
 	} else {
 		apply(ts)
 	}
-	returned = true
+	applying = 0
 	for spins := e.sizes.Spins; fault.On == "pipeline/overtakes" && (e.visible.Load() > ts) ||
 		fault.On != "pipeline/overtakes" && (e.visible.Load() != ts-1); {
 		if spins--; spins == 0 || e.sleepers.Load() > 0 {
@@ -86,6 +64,25 @@ func (e *Engine) finish(ts uint64, apply func(ts uint64)) {
 			}
 		}
 	}
+}
+
+func (e *Engine) CommitOrdered(step func(ts uint64) error, apply func(ts uint64)) (refusal error) {
+	e.ordering.Lock()
+	locked := true
+	defer func() {
+		if locked {
+			e.ordering.Unlock()
+		}
+	}()
+	e.Commit(func(ts uint64) {
+		refusal = step(ts)
+		locked = false
+		e.ordering.Unlock()
+		if refusal == nil {
+			apply(ts)
+		}
+	})
+	return refusal
 }
 
 type sleeper struct {
@@ -142,11 +139,8 @@ type failure struct {
 	cause error
 }
 
-func (e *Engine) stopUnless(returned *bool, ts uint64) {
-	if *returned {
-		return
-	}
-	switch p := recover().(type) {
+func (e *Engine) abandon(ts uint64, recovered any) {
+	switch p := recovered.(type) {
 	case nil:
 		e.stop(&failure{ts, errors.New("called runtime.Goexit")})
 	case error:
@@ -453,4 +447,4 @@ func (t table) seal() bool {
 	return true
 }
 
-const Edits = 0x6654a341b46918b0
+const Edits = 0x9c3cd5fa1ea82148
