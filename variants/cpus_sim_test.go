@@ -44,7 +44,7 @@ func TestStepsOnAnyMachine(t *testing.T) {
 				}
 				most := 1.5 * baseline
 				if v.Name == "sharded" && name == "serializable" {
-					most = baseline * float64(c.atNew) // its snapshot locks every shard
+					most = baseline * float64(min(c.atNew, 16)) / 2 // its snapshot and its commit read every shard
 				}
 				if t.Logf("%s, %s, %v: %.1f steps", v.Name, name, c, steps); steps > most {
 					t.Errorf("%s, %s, %v: want at most %.1f steps", v.Name, name, c, most)

@@ -41,7 +41,7 @@ const (
 //
 //   - In rwmutex and sharded, the first finish in the middle of a large active set costs about one snapshot. RetainSnapshot with
 //     no older guard reads the consecutive aborts that are invisible to the snapshot, 64 at a time.
-//   - A snapshot of sharded locks one shard for each CPU.
+//   - A snapshot of sharded reads every shard. After a long transaction has finished, it copies that shard's list.
 //   - In procarray and readview, a finish out of order is linear in the active xids, as in their designs. A connection
 //     that is busy when a burst ends keeps its copies for about a dozen more snapshots.
 //   - A horizon of procarray may read the oldest guard's whole list, which is unsorted.

@@ -220,7 +220,7 @@ func TestSnapshotAllocations(t *testing.T) {
 		{"all are active", func(keeper) {}, func(m keeper) { sink = m.Snapshot(m.Begin()) }, nil},
 		{"a guard", func(keeper) {}, func(m keeper) { m.Retain(core.None).Release() }, nil},
 		{"few are active", some(ledger.InlineXids - 1), turn, map[string]float64{"rwmutex": 1, "sharded, 2 shards": 1}},
-		{"many are active", some(1000), turn, map[string]float64{"rwmutex": 2, "sharded, 2 shards": 3}},
+		{"many are active", some(1000), turn, map[string]float64{"rwmutex": 2, "sharded, 2 shards": 1}},
 		{"many are active, none finishes", some(1000), func(m keeper) { sink = m.Snapshot(core.None) }, nil},
 	} {
 		for _, v := range locked {

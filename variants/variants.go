@@ -86,12 +86,12 @@ var All = []Variant{
 	},
 	{
 		Name:    "sharded",
-		Summary: "one lock per shard; a snapshot locks all shards at once",
+		Summary: "one lock per shard; a snapshot reads all shards twice",
 		Price: Price{
-			Snapshot: "locks all shards and copies the active set; the copy is reused until a transaction commits or aborts",
-			Blocks:   "Begin is wait-free; commit and abort lock one shard; Snapshot locks all shards",
+			Snapshot: "reads all shards twice and copies their recent active xids; snapshots share one copy of the older ones",
+			Blocks:   "Begin is wait-free; commit and abort lock one shard; Snapshot locks all shards only if they keep changing",
 			Order:    "real time",
-			Memory:   "the active set and unpruned aborts, split across shards, and a copy per snapshot",
+			Memory:   "the active set and unpruned aborts, split across shards, and at most 16 bytes per shard in each snapshot",
 			Stale:    "RetainSnapshot fails once the horizon or a prune has passed the snapshot; reads of an unregistered snapshot can fail after a prune",
 		},
 		New:   func() core.Manager { return sharded.New() },

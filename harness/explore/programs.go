@@ -68,9 +68,25 @@ var plainPrograms = []Program{
 	{Name: "scan-owner", Text: "x=Begin s=Snapshot(x) Status(x); Rollback(x) || Scan(s, x)",
 		About: "VisibleBatch treats the snapshot's owner as invisible"},
 
+	// Long transactions: the commit of z leaves x far behind, so a manager may keep x apart from the recent xids.
+	{Name: "long-left", Text: "x=Begin Begin Begin Begin z=Begin; Commit(z) || s=Snapshot Includes(s, x)",
+		About: "a snapshot misses a long transaction while a commit moves it out of the recent xids"},
+	{Name: "long-commit", Text: "x=Begin Begin Begin Begin z=Begin Commit(z) Snapshot; Commit(x) || Snapshot; Snapshot",
+		About: "snapshots go on sharing a copy of the long transactions after one of them has committed"},
+	{Name: "long-copy", Text: "x=Begin y=Begin Begin Begin z=Begin Commit(z); Commit(x) Commit(y) || Snapshot; Snapshot",
+		About: "a snapshot copies the long transactions while one commits, and the stale copy counts as current"},
+
+	// Snapshots that read several parts of a manager.
+	{Name: "snapshot-early", Text: "x=Begin Snapshot Snapshot; Commit(x) || OldestActive Snapshot",
+		About: "a cached snapshot is reused after a commit that OldestActive has already seen"},
+	{Name: "snapshot-chased", Text: "x=Begin y=Begin z=Begin w=Begin; Commit(y) Commit(x) Commit(w) Commit(z) || Snapshot",
+		About: "a snapshot runs out of tries, and its slow path mixes state from two instants"},
+
 	// Outcomes.
 	{Name: "double-finish", Text: "x=Begin s=Snapshot; Commit(x) || Rollback(x); Includes(s, x)",
 		About: "a racing commit and rollback both succeed, or both fail"},
+	{Name: "two-rollbacks", Text: "x=Begin y=Begin; Rollback(x) || Rollback(y); s=Snapshot Includes(s, x)",
+		About: "two rollbacks update the smallest aborted xid at once, and the larger one wins"},
 	{Name: "finish-unborn", Text: "Commit(1) || Rollback(1) || Begin",
 		About: "a commit and a rollback race with Begin: one returns the wrong error, or both succeed"},
 	{Name: "finish-unborn-segment", Text: "ObserveCommitted(7); Begin || Commit(8)",
@@ -112,6 +128,8 @@ var plainPrograms = []Program{
 		About: "OldestActive rescans because of a concurrent writer, and returns an xid that committed before an older one"},
 	{Name: "oldest-chase-pruned", Text: "AllocateCommitted x=Begin; y=Begin Rollback(y) Commit(x) PruneAborted || OldestActive",
 		About: "OldestActive rescans because of a concurrent writer, and returns an xid that was rolled back and pruned"},
+	{Name: "oldest-refused", Text: "x=Begin; CommitGroup(x, 9) || OldestActive",
+		About: "a transaction appears finished while a group commit that will fail has taken it"},
 	{Name: "oldest-active-begin", Text: "OldestActive || x=Begin Status(x)",
 		About: "OldestActive finds no transaction although one began before the call"},
 	{Name: "always-active", Text: "x=Begin; Begin Commit(x) || OldestActive",

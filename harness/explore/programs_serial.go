@@ -10,6 +10,10 @@ var serialPrograms = []Program{
 		About: "write skew, with reads recorded before, during or after the writer's commit"},
 	{Name: "serial-begin", Text: "x=Begin y=Begin BeginSerializable(x) RecordRead(x, a[1]); CommitSerializable(x, a[2]) || BeginSerializable(y) RecordRead(y, a[2]) CommitSerializable(y, a[1])",
 		About: "write skew is missed when one transaction registers while the other commits"},
+	{Name: "serial-overtaken", Text: "x=Begin y=Begin Begin z=Begin BeginSerializable(x) RecordRead(x, a[1]); " +
+		"CommitSerializable(x, a[2]) || Commit(z) BeginSerializable(y); " +
+		"RecordRead(y, a[2]) CommitSerializable(y, a[1])",
+		About: "write skew is missed, because a commit obtains a CSN that a snapshot without that commit has reached"},
 	{Name: "serial-crossed", Text: "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, b[1]); CommitSerializable(x, a[2], b[1]) || CommitSerializable(y, b[2], a[1])",
 		About: "two commits list their keys in opposite orders, and deadlock"},
 	{Name: "serial-locks", Text: "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, b[1]) RecordRead(y, b[2]); CommitSerializable(x, a[2], b[1]) || CommitSerializable(y, b[3], a[1])",

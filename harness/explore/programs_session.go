@@ -61,6 +61,8 @@ var sessionPrograms = []Program{
 		About: "a session and a plain call commit in one group, and one of the two is lost"},
 	{Name: "session-unlist", Text: warm + "v=d.Retain d.Release(v) x=Begin; g=c.Retain || OldestRequired Commit(x); OldestRequired",
 		About: "a horizon takes the idle sessions off its list, and with them one that has just taken a guard"},
+	{Name: "session-late-bound", Text: "x=Begin AllocateCommitted w=c.Retain c.Release(w); Commit(x) Begin || c.Retain",
+		About: "a session reuses its snapshot with an xmax from after a commit that the snapshot misses"},
 	{Name: "session-reopen", Text: "w=c.Retain c.Release(w); g=c.Retain || AllocateCommitted OldestRequired; OldestRequired",
 		About: "a session reopens its read view after a horizon has passed it"},
 	{Name: "session-reopen-prune", Text: "x=Begin Rollback(x) w=c.Retain c.Release(w); g=c.Retain Includes(g, x) || PruneAborted; Status(x)",

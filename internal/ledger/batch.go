@@ -4,27 +4,41 @@ import "xidlab/core"
 
 // A Cut is what a snapshot of a manager with locks knows without taking one.
 type Cut struct {
-	Active  []core.Xid // in any order
-	Listed  core.Xid   // an Xid below it had finished, unless it is in Active
-	Indexes []Index    // by class; a power of two
+	Active  []core.Xid   // in any order
+	Lists   [][]core.Xid // further active Xids, for a manager that keeps several lists
+	Listed  core.Xid     // an Xid below it had finished, unless it is in Active or Lists
+	Indexes []Index      // by class; a power of two
 }
 
 // A filter has bit x%(64*filterWords) set for each active x.
 type filter [filterWords]uint64
 
-// VisiblePrefix implements [core.BatchView] for s, whose cut is c.
-func (c Cut) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) (n int) {
+func (f *filter) add(xs []core.Xid) {
+	for _, x := range xs {
+		f[x/64%filterWords] |= 1 << (x % 64)
+	}
+}
+
+// VisiblePrefix implements [core.BatchView] for s, whose cut is c. The Xids of more count as part of c.Active. Unlike a
+// field, they can stay on the caller's stack.
+func (c Cut) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool, more ...core.Xid) (n int) {
 	_, _, low, _, at := s.Parts()
 	visible = visible[:len(rows)]
 	for ; n < len(rows) && rows[n].Xmin < low && rows[n].Xmax == core.None; n++ {
 		visible[n] = true
 	}
-	if len(c.Active) > 4*(len(rows)-n) {
-		c.Active, c.Listed = nil, low // a search for each row is cheaper than the filter
+	count := len(c.Active)
+	for _, list := range c.Lists {
+		count += len(list)
+	}
+	if count > 4*(len(rows)-n) {
+		c.Active, c.Lists, c.Listed = nil, nil, low // a search for each row is cheaper than the filter
 	}
 	var active filter
-	for _, x := range c.Active {
-		active[x/64%filterWords] |= 1 << (x % 64)
+	active.add(c.Active)
+	active.add(more)
+	for _, list := range c.Lists {
+		active.add(list)
 	}
 	for ; ; n++ {
 		n += c.committedPrefix(&active, low, at, rows[n:], visible[n:])

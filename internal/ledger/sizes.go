@@ -20,8 +20,14 @@ const (
 
 	SmallBuffer = 1024 // a buffer or cached copy of up to so many entries is kept after a burst
 	MaxSpares   = 32   // released guards that a free list keeps
-	InlineXids  = 8    // active Xids that rwmutex and sharded copy into the object of a view
+	InlineXids  = 8    // active Xids that rwmutex copies into the object of a view
 	FirstRoom   = 16   // the initial capacity of a model's array of Xids; whole cache lines
+
+	ShardWindow     = 64   // Xids that a shard of sharded keeps as a bitmap; at most 64
+	CollectTries    = 16   // double collects that sharded tries before it locks all shards
+	SlabViews       = 16   // views that a session of sharded allocates at once
+	SnapshotHints   = 64   // places where plain snapshots of sharded note their instant; a power of two
+	MostGuardShards = 1024 // guard shards of sharded, which has one for each CPU and at least two
 
 	CopyWindow   = 64 // the newest Xids, which a contract.Copy keeps as a bitmap; at most 64
 	SlabCopies   = 12 // contract.Copy values that are allocated at once

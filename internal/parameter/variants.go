@@ -15,9 +15,9 @@ func OfVariant(base string, procs int) []Spec {
 		About: "padded autocommit pool", Note: "; a cache line per cursor"}
 	switch base {
 	case "sharded":
-		usual := 1 << bits.Len(uint(max(procs, 1)-1))
+		usual := min(1<<bits.Len(uint(max(procs, 1)-1)), 16)
 		return []Spec{{Key: "shards", Kind: PowerOfTwo, Min: 1, Max: 1024, Default: float64(usual),
-			About: "shards", Note: "; the default follows the number of CPUs"}}
+			About: "shards", Note: "; the default follows the number of CPUs, up to 16"}}
 	case "epoch", "epoch-recycle":
 		return []Spec{block, padding}
 	case "epoch-tsc", "epoch-tsc-logical": // a fixed block would also change its other sizes

@@ -1,33 +1,30 @@
-// Package sharded is a snapshot manager that partitions transaction state into shards with one
-// lock each, and takes a snapshot by holding all the locks. [Manager] has the correctness
-// argument.
+// Package sharded is a snapshot manager that keeps the active transactions in shards with one lock each. A snapshot
+// reads all shards twice, and locks them only if they keep changing. [Manager] has the correctness argument.
 //
 // # Invariants
 //
-// An Xid belongs to the shard numbered Xid modulo the number of shards. A shard has records
-// only for its Xids below a bound called its frontier.
+// An Xid belongs to the shard numbered Xid modulo the number of shards. That number is its class.
 //
-//   - I1: the state of x is written only under the lock of its shard. An Xid at or above its
-//     shard's frontier and below next is active.
-//   - I2: an Xid below its shard's frontier is in active, in aborts, or committed. The two
-//     lists are disjoint and strictly ascending.
+//   - I1: the state of an Xid is written only under the lock of its shard.
+//   - I2: an Xid below the base of its shard's window is active exactly if it is listed. An Xid from the base on and
+//     below next is active exactly if its bit is not set. A finished Xid is in aborts, or counts as committed.
 //   - I3: next only grows. A transaction begins at the atomic increment of next.
-//   - I4: now moves only while every shard is locked. It may therefore be read under any
-//     shard's lock, and is constant while that lock is held.
-//   - I5: a shard's version grows, under its lock, exactly when one of its transactions
-//     finishes or is replayed, or a prune processes the shard.
-//   - I6: the horizon lock is taken before any shard, and shards in ascending order.
-//   - I7: the smallest active Xid never decreases while a transaction is active, and is never
-//     below a horizon already returned.
-//   - I8: an Xid that aborted after a live guard was captured stays in aborts, unpruned, until
-//     that guard is released. One that was pruned after the capture also stays, marked with the
-//     instant of the prune.
+//   - I4: a shard's version only grows, under its lock. It is odd while the shard's Xids finish, are replayed or are
+//     pruned. Such a change of several shards makes all of them odd before it makes one even.
+//   - I5: a change of a shard's list drops the copy of that list, and then increments Manager.relisted.
+//   - I6: Manager.aborted is at most every aborted Xid that no prune has forgotten.
+//   - I7: the horizon lock comes first, then the guard shards in ascending order, and then the shards in ascending order.
+//   - I8: no horizon or prune visits a guard shard between the snapshot of a new guard and its registration there.
+//   - I9: while a prune waits, one guard shard that has an older guard awaits it. The last older guard of that shard
+//     ends under all guard locks.
+//   - I10: a session's guard is among the live guards of a guard shard, or the session is listed in one.
+//   - I11: an Xid that aborted after a live guard's snapshot stays in aborts until that guard is released. One that was
+//     pruned after the snapshot also stays, marked with the instant of the prune.
 //
 // # Trade-offs
 //
-// Begin takes no lock. A snapshot must fetch each shard's cache lines from the CPU that last wrote
-// them, so more shards make commits cheaper and snapshots more expensive. The default is as many
-// shards as processors, or the next power of two. BenchmarkShards measures other counts.
+// More shards let more commits run in parallel, but every snapshot reads all of them. Each Begin also writes to the
+// one counter, which limits the design on many cores. docs/report.md explains the default number of shards.
 //
 // Two alternatives were slower on two CPUs. Listing an active Xid at once makes Begin wait for a shard's lock.
 // A shard per processor keeps a commit in local cache lines, but a lookup of another thread's Xid

@@ -2,289 +2,176 @@ package sharded
 
 import (
 	"xidlab/core"
-	"xidlab/internal/invariants"
 	"xidlab/internal/ledger"
+	"xidlab/internal/sync"
+	"xidlab/internal/sync/atomic"
 )
 
-// The claims are what the collector's bound is made of, beside the active Xids.
-type claims struct {
-	pins   ledger.Pins
-	guards ledger.Guards[hidden]
-	spares ledger.Spares[hidden]
-
-	answered core.Xid      // the largest that was ever answered
-	forgot   uint64        // the instant when something was last forgotten
-	deferred ledger.Prunes // those that wait for older guards
-	stale    bool          // something forgotten is still in a shard, see [ledger.Aborts]
-	spared   bool          // the last prune left a pinned Xid in a shard, see [ledger.Aborts.Unpin]
-}
-
-// A guard holds the horizon back for one snapshot.
+// A guardShard has the guards that were taken on one processor. Any guard shard would be correct for any guard.
 //
-// What it holds back is the smallest Xid that its snapshot hides and that has
-// committed since. Let F(at) be that Xid for a snapshot of the instant at. A
-// later snapshot hides no more than an earlier one, so F does not decrease, and
-// of all guards only the one with the smallest at counts.
+// Retain takes its snapshot and registers it in one hold of the lock (I8). OldestRequired first finds the oldest active
+// Xid, and then visits the guard shards one at a time. So a guard that it misses has either ended, or has a snapshot that
+// is newer than the visit. That snapshot sees every commit below the oldest active Xid, so the horizon is safe for it.
 //
-// F of that guard is the smallest over the shards, and in a shard it is found
-// by a walk over what the snapshot hides of the class, ascending: first what was
-// listed, then everything from the frontier on. An aborted candidate is passed
-// for good (I8); a committed one is the answer for good; the first one that is
-// still active ends the walk, for the horizon is not above it anyway. No
-// horizon that was answered has passed a live guard, so walks skip what is below
-// the largest: the next guard does not repeat them, and OldestRequired costs
-// O(shards) amortised, however many guards there are.
-type guard ledger.Guard[hidden]
-
-// A hidden is what a guard's snapshot hides.
-type hidden struct {
-	m     *Manager // never changes, so Release may read it without a lock
-	view  *view    // what this does not include; or, if nil,
-	rest  core.Xid // everything from here on
-	walks []walk   // by class; made when first needed
-
-	token uint64 // advances at each release, because guards are reused
+// A prune visits all guard shards at once, so it knows exactly whether a guard is live. If one is, the prune waits for
+// one guard shard that has an older guard (I9). Only the Release of the last such guard in that shard takes more than its
+// own lock. It runs the prunes that are ready, and chooses the next shard to wait for.
+type guardShard struct {
+	mu      sync.Mutex
+	used    atomic.Bool        // written under mu; while it is false, the shard has no guard and no session
+	records sync.Cell[records] // guarded by mu
+	_       [line]byte
 }
 
-// A walk is where a guard's search is in one class.
-type walk struct {
-	listed []core.Xid // not passed yet
-	rest   core.Xid   // then everything of the class from here on
+type records struct {
+	live     ledger.Guards[record]
+	spares   ledger.Spares[record]
+	sessions []*session // those that may start and end a guard without the lock
+	awaited  uint64     // I9: a prune waits for the guards of smaller instants
 }
 
-// floor returns the smallest Xid below limit that the guard hides and that has
-// committed since, or limit. Nothing below limit is active, and the caller knows
-// that there is no such Xid below from. It needs every lock.
-func (h *hidden) floor(from, limit core.Xid) core.Xid {
-	if h.walks == nil {
-		h.walks = make([]walk, len(h.m.shards))
-		for k := range h.walks {
-			if h.view != nil {
-				h.walks[k] = walk{h.view.list(k), h.view.parts[k].frontier}
-			} else {
-				h.walks[k] = walk{nil, h.m.after(k, h.rest)}
-			}
+// A guard holds the horizon back for one snapshot. The lock of its guard shard protects it.
+type guard ledger.Guard[record]
+
+// A record is the state of a guard, which is reused after Release.
+type record struct {
+	m    *Manager    // never changes, so Release may read it without a lock
+	home *guardShard // never changes either
+
+	hidden hidden
+	token  uint64 // advances at each release
+
+	_ [64]byte // keeps the guards of two processors on separate cache lines
+}
+
+// enter locks the guard shard of the caller's processor, for a new guard.
+func (m *Manager) enter() *guardShard {
+	home := &m.guards[sync.Processor(len(m.guards))]
+	home.mu.Lock()
+	if !home.used.Load() {
+		home.used.Store(true) // I8: before the snapshot, so a scan that skips home is older than the snapshot
+	}
+	return home
+}
+
+// lockGuards locks horizon and every guard shard (I7), so that no guard starts or ends.
+func (m *Manager) lockGuards() {
+	m.horizon.Lock()
+	for k := range m.guards {
+		m.visit(&m.guards[k])
+	}
+}
+
+func (m *Manager) unlockGuards() {
+	for k := range m.guards {
+		m.guards[k].mu.Unlock()
+	}
+	m.horizon.Unlock()
+}
+
+// oldestGuard returns the live guard of the smallest instant, or nil. It needs lockGuards.
+func (m *Manager) oldestGuard() (oldest *ledger.Guard[record]) {
+	for k := range m.guards {
+		if g := m.guards[k].records.Read().live.Oldest(); g != nil && (oldest == nil || g.At < oldest.At) {
+			oldest = g
 		}
 	}
-	// The walks advance in turns: none runs far beyond the commit that another finds.
-	for moved := true; moved; {
-		moved = false
-		for k := range h.walks {
-			w := &h.walks[k]
-			switch x := w.seek(h.m.after(k, from)); {
-			case x >= limit:
-			case h.m.passes(h.m.shards[k].fates.Read(), x):
-				w.seek(h.m.shards[k].fates.Read().aborts.Skip(x))
-				moved = true
-			default:
-				limit = x
-			}
+	return oldest
+}
+
+// scanGuards locks one guard shard at a time, and returns what the oldest guard that it finds hides.
+func (m *Manager) scanGuards() (oldest hidden) {
+	for k := range m.guards {
+		home := &m.guards[k]
+		if !home.used.Load() {
+			continue
 		}
-	}
-	return limit
-}
-
-// seek passes the candidates below x, which is of the walk's class, and returns the next.
-func (w *walk) seek(x core.Xid) core.Xid {
-	if len(w.listed) > 0 {
-		i, _ := ledger.Find(w.listed, x)
-		if w.listed = w.listed[i:]; len(w.listed) > 0 {
-			return w.listed[0]
+		m.visit(home)
+		if g := home.records.Read().live.Oldest(); g == nil {
+			home.used.Store(false)
+		} else if !oldest.exists() || g.At < oldest.at {
+			oldest = g.State.hidden
 		}
+		home.mu.Unlock()
 	}
-	w.rest = max(w.rest, x)
-	return w.rest
+	return oldest
 }
 
-// passes reports whether x, which has finished, had aborted.
-func (m *Manager) passes(f *fates, x core.Xid) bool {
-	ok := f.aborts.Has(x)
-	if invariants.Enabled && (m.status(f, x) == core.Active || ok && !f.aborts.Aborted(x)) {
-		panic("sharded: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
-	}
-	return ok
-}
-
-// guarding returns the guard, not registered yet, of a snapshot that m took, or
-// nil. It needs horizon.
-func (m *Manager) guarding(s core.Snapshot) *ledger.Guard[hidden] {
-	v, _, low, high, at := s.Parts()
-	h := hidden{rest: low}
-	switch v := v.(type) {
-	case *view:
-		h.m, h.view = v.m, v
-	case *solid:
-		h.m = (*Manager)(v)
-	case *idle:
-		h.m, h.rest = (*Manager)(v), high
-	}
-	if h.m != m {
-		return nil
-	}
-	g := m.claims.Write().spares.Take()
-	if g == nil {
-		return &ledger.Guard[hidden]{At: at, State: h}
-	}
-	g.At, g.State.view, g.State.rest = at, h.view, h.rest
+// Retain implements [core.Retainer]. It costs a Snapshot and a lock that other processors rarely take.
+func (m *Manager) Retain(self core.Xid) (g core.Guard) {
+	home := m.enter()
+	g.Snapshot = m.Snapshot(self) // I8: under the lock
+	m.register(home, m.hiddenFrom(&g.Snapshot)).set(&g)
+	home.mu.Unlock()
 	return g
 }
 
-// Retain implements [core.Retainer], and costs as much as Snapshot. It blocks
-// horizon computations and prunes, so none runs between taking the snapshot and
-// registering it.
-func (m *Manager) Retain(self core.Xid) core.Guard {
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	s := m.Snapshot(self)
-	return m.register(m.guarding(s), s)
-}
-
 // RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
-// horizon has passed s, or an xid was pruned since s was taken. It costs O(log
-// guards). Unless a guard at least as old as s is live, it also takes all locks
-// and scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
+// horizon has passed s, or an xid was pruned since s was taken. It costs O(processors +
+// log guards). Unless a guard at least as old as s is live, it also
+// scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	g := m.guarding(s)
-	if g == nil {
+	h := m.hiddenFrom(&s)
+	if !h.exists() {
 		return core.Guard{}, core.ErrForeign
 	}
-	if m.claims.Read().forgot > g.At || m.passed(g) {
+	m.horizon.Lock() // until the guard is registered, so that no horizon or prune passes it in between
+	defer m.horizon.Unlock()
+	if m.claims.Read().forgot > h.at || m.passed(h) {
 		return core.Guard{}, core.ErrTooOld
 	}
-	return m.register(g, s), nil
+	g, home := core.Guard{Snapshot: s}, m.enter()
+	m.register(home, h).set(&g)
+	home.mu.Unlock()
+	return g, nil
 }
 
-// passed reports whether a horizon that was answered is above something that g
-// would protect. Nothing below such a horizon is active (I7).
-func (m *Manager) passed(g *ledger.Guard[hidden]) bool {
-	if m.claims.Read().guards.Since() <= g.At {
-		return false // it would have passed that live guard too
+// register starts a guard. It needs the lock of home.
+func (m *Manager) register(home *guardShard, h hidden) *guard {
+	r := home.records.Write()
+	g := r.spares.Take()
+	if g == nil {
+		g = &ledger.Guard[record]{State: record{m: m, home: home}}
 	}
-	m.lock()
-	defer m.unlock()
-	answered := m.claims.Read().answered
-	return g.State.floor(core.None, answered) < answered
+	g.At, g.State.hidden = h.at, h
+	r.live.Insert(g)
+	return (*guard)(g)
 }
 
-// register needs horizon.
-func (m *Manager) register(g *ledger.Guard[hidden], s core.Snapshot) core.Guard {
-	m.claims.Write().guards.Insert(g)
-	return core.NewGuard(s, (*guard)(g), g.State.token)
-}
+// set makes result a handle of g. It needs the lock of the guard's shard.
+func (g *guard) set(result *core.Guard) { core.SetGuard(result, g, g.State.token) }
 
-// Release implements [core.Holder]: O(1) and no shard's lock, unless a prune
-// waits.
+// Release implements [core.Holder]. It takes O(1) under the lock of one guard shard, unless a prune waits for g.
 func (g *guard) Release(token uint64) bool {
-	m := g.State.m
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	c := m.claims.Write()
-	oldest := c.guards.Oldest() == (*ledger.Guard[hidden])(g)
+	m, home, entry := g.State.m, g.State.home, (*ledger.Guard[record])(g)
+	home.mu.Lock()
+	r := home.records.Write()
 	if token != g.State.token {
+		home.mu.Unlock()
 		return false
 	}
-	c.guards.Remove((*ledger.Guard[hidden])(g))
-	g.State.view, g.State.walks, g.State.token = nil, nil, token+1
-	c.spares.Put((*ledger.Guard[hidden])(g))
-	if oldest && (c.stale || len(c.deferred) > 0) {
-		m.settle()
+	r.live.Remove(entry)
+	if g.At >= r.awaited || r.live.Since() < r.awaited {
+		g.recycle(r)
+		home.mu.Unlock()
+		return true
 	}
+	r.live.Move(entry, g.At) // I9: g stays, so that it ends at the instant at which the prune runs
+	home.mu.Unlock()
+	m.lockGuards()
+	defer m.unlockGuards()
+	if r = home.records.Write(); token != g.State.token {
+		return false
+	}
+	r.live.Remove(entry)
+	g.recycle(r)
+	m.settle()
 	return true
 }
 
-// settle forgets what no guard keeps from being forgotten any more, and drops
-// what none of them knew. It needs horizon.
-func (m *Manager) settle() {
-	c := m.claims.Write()
-	since := c.guards.Since()
-	ready := c.deferred.Take(since)
-	m.lock()
-	defer m.unlock()
-	if len(ready) > 0 {
-		m.forget(ready)
-	}
-	m.drop(since)
-}
-
-// drop drops what was forgotten by the instant until. It needs horizon and
-// every lock.
-func (m *Manager) drop(until uint64) {
-	c := m.claims.Write()
-	c.stale = false
-	for k := range m.shards {
-		a := &m.shards[k].fates.Write().aborts
-		a.Drop(until)
-		c.stale = c.stale || a.Stale()
-	}
-}
-
-// OldestRequired implements [core.Retainer]. It takes all locks and returns the exact
-// horizon, in O(shards) amortised (see [guard]).
-func (m *Manager) OldestRequired() (core.Xid, bool) {
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	m.lock()
-	defer m.unlock()
-	next := m.bound()
-	h := m.answer(next)
-	return h, h < next
-}
-
-// answer needs horizon and every lock; next was read under them.
-func (m *Manager) answer(next core.Xid) core.Xid {
-	x, c := m.oldestActive(next), m.claims.Write()
-	if p, ok := c.pins.Oldest(); ok {
-		x = min(x, p)
-	}
-	if g := c.guards.Oldest(); g != nil {
-		x = g.State.floor(c.answered, x)
-	}
-	c.answered = max(c.answered, x)
-	return x
-}
-
-// PruneAborted implements [core.Pruner] under all locks. It costs O(shards), plus
-// O(log n) amortised for each abort. If a guard defers the prune, the call is queued,
-// which takes 16 bytes.
-func (m *Manager) PruneAborted(below core.Xid) int {
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	m.lock()
-	defer m.unlock()
-	c := m.claims.Write()
-	p := ledger.Prune{Below: below, At: m.tick()}
-	m.cuts.Write().pruned = p.At
-	m.touch()
-	if c.guards.Oldest() != nil { // every live guard is older
-		c.deferred = append(c.deferred, p)
-		return 0
-	}
-	return m.forget([]ledger.Prune{p})
-}
-
-// forget does what prunes have waited for (see [ledger.Aborts.Forget]). It needs
-// horizon and every lock.
-func (m *Manager) forget(prunes []ledger.Prune) (n int) {
-	at, c := m.tick(), m.claims.Write()
-	c.spared = false
-	for k := range m.shards {
-		a := &m.shards[k].fates.Write().aborts
-		n += a.Forget(prunes, at, &c.pins, c.guards.Oldest() != nil)
-		c.spared = c.spared || a.Pinned()
-	}
-	if n > 0 {
-		c.forgot = at
-	}
-	m.touch()
-	return n
-}
-
-// touch makes a snapshot after this instant differ from one before it, in the
-// instant at least. It needs every lock.
-func (m *Manager) touch() {
-	for k := range m.shards {
-		m.shards[k].touch()
-	}
+// recycle ends g, which has left the live guards of r.
+func (g *guard) recycle(r *records) {
+	g.State.hidden.view = nil
+	g.State.token++
+	r.spares.Put((*ledger.Guard[record])(g))
 }

@@ -45,11 +45,6 @@ func registered(op string, x core.Xid) error {
 }
 
 // host is the manager to its tracker.
-//
-// A snapshot of the instant at was cut when now became at, and a commit that finds
-// now there was not in that cut, nor is one between two cuts distinguished: its
-// number is the instant of the next cut. (A snapshot without locks has the instant
-// of a cut since which nothing has finished.)
 type host Manager
 
 // Register implements ssi.Host. While x is registered and its snapshot is not yet
@@ -66,11 +61,10 @@ func (m *Manager) enlist(x core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f := s.fates.Write()
-	if is := m.status(f, x); is != core.Active {
+	if is := m.status(s, x); is != core.Active {
 		return core.FinishError("begin serializable", x, is)
 	}
-	f.registered.Insert(x)
+	s.fates.Write().registered.Insert(x)
 	return nil
 }
 
@@ -83,12 +77,24 @@ func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
 	s := m.shard(x)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f := s.fates.Write()
-	m.take(f, x)
-	f.registered.Remove(x)
-	s.touch()
-	m.check(f)
-	return m.cuts.Read().now + 1, nil
+	s.advance()
+	m.take(s, x, x+1)
+	instant := m.serialize(s, x)
+	s.advance()
+	m.check(s)
+	return instant, nil
+}
+
+// serialize ends the registration of x, and returns an instant that exactly the snapshots with its commit have reached.
+// It must be part of the change of s that commits x.
+//
+// That instant is the sum of the versions. No snapshot succeeds while s is odd. An earlier one has a smaller sum, and a
+// later one has a larger sum (I4).
+func (m *Manager) serialize(s *shard, x core.Xid) uint64 {
+	s.fates.Write().registered.Remove(x)
+	s.version.Store(s.version.Load()) // a barrier: everybody must see that s is odd before the other versions are read
+	instant, _ := m.versions()
+	return instant
 }
 
 // Rollback implements ssi.Host.

@@ -6,11 +6,11 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"unsafe"
 
 	"xidlab/core"
 	"xidlab/core/coretest"
 	"xidlab/core/ssi"
+	"xidlab/internal/parameter"
 	"xidlab/internal/sched"
 	"xidlab/internal/test/testsize"
 )
@@ -33,17 +33,51 @@ func TestNumbersOfShards(t *testing.T) {
 	}
 }
 
-// TestShardsAreApart: no two shards share a pair of cache lines.
-func TestShardsAreApart(t *testing.T) {
-	a := NewShards(2).shards
-	end, next := uintptr(unsafe.Pointer(&a[0].fates))+unsafe.Sizeof(a[0].fates), uintptr(unsafe.Pointer(&a[1]))
-	if next-end < line {
-		t.Errorf("two shards are %d bytes apart", next-end)
-	}
+func TestShardsAreRounded(t *testing.T) {
 	for n, want := range map[int]int{-1: 1, 0: 1, 1: 1, 2: 2, 3: 4, 64: 64} {
 		if got := len(NewShards(n).shards); got != want {
 			t.Errorf("NewShards(%d) has %d shards, want %d", n, got, want)
 		}
+	}
+}
+
+// TestDefaultShards also checks the default that xbench lists and records.
+func TestDefaultShards(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
+	for procs, want := range map[int]int{1: 1, 3: 4, 16: 16, 17: 16, 64: 16} {
+		runtime.GOMAXPROCS(procs)
+		got, recorded := len(New().shards), parameter.OfVariant("sharded", procs)[0].Default
+		if got != want || recorded != float64(want) {
+			t.Errorf("%d CPUs get %d shards, and xbench records %v; want %d", procs, got, recorded, want)
+		}
+	}
+}
+
+// TestSnapshotFallsBack stalls a commit in the middle of its change. A snapshot must stop trying, and wait for the lock.
+func TestSnapshotFallsBack(t *testing.T) {
+	m := NewShards(2)
+	x := m.Begin()
+	s := m.shard(x)
+	s.mu.Lock()
+	s.advance()
+	result := make(chan core.Snapshot)
+	go func() { result <- m.Snapshot(core.None) }()
+	for m.tally.Sum(fallbacks) == 0 {
+		select {
+		case <-result:
+			t.Fatal("a snapshot has read a shard in the middle of a change")
+		default:
+			runtime.Gosched()
+		}
+	}
+	m.take(s, x, x+1)
+	s.advance()
+	s.mu.Unlock()
+	if !(<-result).Includes(x) {
+		t.Error("the snapshot misses the commit for which it has waited")
+	}
+	if c := m.Counters()[0]; c.Name != "cuts" || c.Value != 1 {
+		t.Errorf("the first counter is %+v, want one fallback", c)
 	}
 }
 

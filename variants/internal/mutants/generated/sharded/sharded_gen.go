@@ -7,9 +7,11 @@
 package sharded
 
 import (
+	"math"
 	"math/bits"
 	"runtime"
 	"slices"
+	"sort"
 	"xidlab/core"
 	"xidlab/internal/invariants"
 	"xidlab/internal/ledger"
@@ -19,17 +21,81 @@ import (
 	"xidlab/variants/internal/mutants/generated/ssi"
 )
 
+type backlog struct {
+	relisted  uint64
+	count     int
+	low, high core.Xid
+	lists     [][]core.Xid
+}
+
+var emptyList []core.Xid
+
+func (m *Manager) renew(locked bool) *backlog {
+	b := &backlog{relisted: m.relisted.Load(), low: noXid}
+	for k := range m.shards {
+		s := &m.shards[k]
+		copied := s.copied.Load()
+		if copied == nil && locked {
+			copied = m.copyList(s)
+		} else if copied == nil {
+			if fault.On == "sharded/list-copied-unlocked" {
+				copied = m.copyList(s)
+			} else {
+				s.mu.Lock()
+				copied = m.copyList(s)
+				s.mu.Unlock()
+			}
+		}
+		if list := *copied; len(list) > 0 {
+			if b.lists == nil {
+				b.lists = make([][]core.Xid, len(m.shards))
+			}
+			b.lists[k], b.count = list, b.count+len(list)
+			b.low, b.high = min(b.low, list[0]), max(b.high, list[len(list)-1])
+		}
+	}
+	if fault.On == "sharded/count-after-lists" {
+		b.relisted = m.relisted.Load()
+	}
+	m.backlog.Store(b)
+	if m.recent.Load() != nil {
+		m.recent.Store(nil)
+	}
+	return b
+}
+
+func (m *Manager) copyList(s *shard) *[]core.Xid {
+	copied := s.copied.Load()
+	if copied != nil {
+		return copied
+	}
+	copied = &emptyList
+	if listed := &s.fates.Read().listed; listed.Len() > 0 {
+		copied = new(listed.AppendTo(nil))
+		m.tally.Add(copies, 1)
+		m.tally.Add(copiedXids, uint64(listed.Len()))
+	}
+	s.copied.Store(copied)
+	return copied
+}
+
 var _, _, _ core.BatchView = (*view)(nil), (*solid)(nil), (*idle)(nil)
 
 func (v *view) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
-	cut := ledger.Cut{Active: v.listed, Listed: v.high, Indexes: v.m.indexes}
-	for k := range v.parts {
-		cut.Listed = min(cut.Listed, v.parts[k].frontier)
+	cut := ledger.Cut{Lists: v.backlog.lists, Listed: v.high, Indexes: v.m.indexes}
+	young := make([]core.Xid, 0, 2*ledger.ShardWindow)
+	for _, w := range v.windows {
+		end := bits.Len64(w.done)
+		active := ^w.done & (1<<end - 1)
+		for ; active != 0 && len(young) < cap(young); active &= active - 1 {
+			young = append(young, w.base+core.Xid(bits.TrailingZeros64(active))<<v.m.shift)
+		}
+		cut.Listed = min(cut.Listed, w.base+core.Xid(min(end, bits.TrailingZeros64(active)))<<v.m.shift)
 	}
 	if fault.On == "sharded/batch-beyond-frontier" {
 		cut.Listed = v.high
 	}
-	return cut.VisiblePrefix(s, rows, visible)
+	return cut.VisiblePrefix(s, rows, visible, young...)
 }
 
 func (*solid) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
@@ -41,7 +107,53 @@ func (v *idle) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []boo
 	return cut.VisiblePrefix(s, rows, visible)
 }
 
+type cache struct {
+	last    *view
+	views   []view
+	windows []window
+}
+
+func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) {
+	high := m.bound()
+	at, stable := m.versions()
+	v := c.last
+	if fault.On == "sharded/session-bound-after-versions" {
+		high = m.bound()
+	}
+	if fault.On == "sharded/session-stale-cut" && (v == nil) ||
+		fault.On != "sharded/session-stale-cut" && (v == nil || v.at != at) {
+		if len(c.windows) < len(m.shards) {
+			c.windows = make([]window, ledger.SlabViews/2*len(m.shards))
+		}
+		var draft cut
+		windows := m.collect(&draft, c.windows, at, stable)
+		if m.withoutView(snap, &draft, windows, self) {
+			return
+		}
+		v, high = c.keep(&draft, windows), draft.high
+	}
+	core.SetSnapshot(snap, v, v.owner(self, high), v.low, high, v.at)
+}
+
+func (c *cache) keep(draft *cut, windows []window) *view {
+	if draft.backlog.count > ledger.SmallBuffer {
+		return newView(draft, windows)
+	}
+	if len(c.views) == 0 {
+		c.views = make([]view, ledger.SlabViews)
+	}
+	c.last, c.views, c.windows = &c.views[0], c.views[1:], c.windows[len(windows):]
+	c.last.cut, c.last.windows = *draft, windows
+	return c.last
+}
+
 var _ core.Explainer = (*Manager)(nil)
+
+const (
+	fallbacks = iota
+	copies
+	copiedXids
+)
 
 func (m *Manager) Counters() []core.Counter {
 	serializable := m.ssi.Counters()
@@ -49,131 +161,27 @@ func (m *Manager) Counters() []core.Counter {
 	defer m.horizon.Unlock()
 	m.lock()
 	defer m.unlock()
-	c := m.cuts.Read()
 	active, aborted := 0, 0
 	bound := m.bound()
 	for k := range m.shards {
 		f := m.shards[k].fates.Read()
-		active += f.active.Len()
-		if f.frontier < bound {
-			active += int((bound-1-f.frontier)>>m.shift + 1)
+		active += f.listed.Len()
+		if w := m.shards[k].window(); w.base < bound {
+			active += w.active(bound, m.shift)
 		}
 		aborted += f.aborts.Len()
 	}
 	return append([]core.Counter{
-		{Name: "cuts", Value: c.taken, Meaning: "snapshots that locked all shards because a transaction had finished; the others took no lock"},
-		{Name: "copies", Value: c.copied, Meaning: "snapshots that copied the shards' active lists"},
-		{Name: "copied-xids", Value: c.listed, Meaning: "xids that snapshots copied from the shards' active lists; each takes 8 bytes and is copied while commits and aborts are blocked"},
-		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "active transactions; each adds 8 bytes to a snapshot's copy of the active set"},
-		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid between the lowest and the highest of them"},
+		{Name: "cuts", Value: m.tally.Sum(fallbacks),
+			Meaning: "snapshots that locked all shards because a transaction finished during each of their tries"},
+		{Name: "copies", Value: m.tally.Sum(copies),
+			Meaning: "copies of one shard's list of long transactions; a snapshot makes one after that list has changed"},
+		{Name: "copied-xids", Value: m.tally.Sum(copiedXids),
+			Meaning: "xids in those copies; each takes 8 bytes and is copied while its shard is locked"},
+		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "active transactions; snapshots share one copy of the long ones"},
+		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid from the lowest of them on"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, serializable...)
-}
-
-type Manager struct {
-	_       [line]byte
-	next    atomic.Uint64
-	_       [line]byte
-	shards  []shard
-	indexes []ledger.Index
-	shift   uint
-	recent  atomic.Pointer[view]
-	_       [line]byte
-	cuts    sync.Cell[cuts]
-	horizon sync.Mutex
-	claims  sync.Cell[claims]
-	ssi     *ssi.Tracker
-}
-
-type cuts struct {
-	now                   uint64
-	quiet                 uint64
-	pruned                uint64
-	taken, copied, listed uint64
-}
-
-var (
-	_ core.Manager            = (*Manager)(nil)
-	_ core.CommittedAllocator = (*Manager)(nil)
-	_ core.Retainer           = (*Manager)(nil)
-	_ core.Pinner             = (*Manager)(nil)
-	_ core.Pruner             = (*Manager)(nil)
-	_ core.Recoverer          = (*Manager)(nil)
-	_ core.Checkpointer       = (*Manager)(nil)
-	_ core.KeyReserver        = (*Manager)(nil)
-	_ core.GroupCommitter     = (*Manager)(nil)
-	_ core.Serializer         = (*Manager)(nil)
-)
-
-func New() *Manager {
-	return NewShards(runtime.GOMAXPROCS(0))
-}
-
-func NewShards(n int) *Manager {
-	return With(n, ssi.Options{})
-}
-
-func With(n int, o ssi.Options) *Manager {
-	m := &Manager{ssi: ssi.New(o), shift: uint(bits.Len(uint(max(n, 1) - 1)))}
-	m.shards = make([]shard, 1<<m.shift)
-	m.indexes = make([]ledger.Index, len(m.shards), max(len(m.shards), line/8))
-	m.next.Store(1)
-	for k := range m.shards {
-		f := m.shards[k].fates.Write()
-		f.frontier = m.after(k, 1)
-		f.aborts = ledger.NewAborts(ledger.Class{Shift: m.shift, Rest: core.Xid(k)}, &m.indexes[k])
-	}
-	return m
-}
-
-func (m *Manager) stride() core.Xid {
-	return core.Xid(len(m.shards))
-}
-
-func (m *Manager) class(x core.Xid) int {
-	return int(x & (m.stride() - 1))
-}
-
-func (m *Manager) shard(x core.Xid) *shard {
-	return &m.shards[m.class(x)]
-}
-
-func (m *Manager) bound() core.Xid {
-	return min(core.Xid(m.next.Load()), core.MaxXid+1)
-}
-
-func (m *Manager) after(k int, x core.Xid) core.Xid {
-	return x + (core.Xid(k)-x)&(m.stride()-1)
-}
-
-func (m *Manager) lock() {
-	for k := range m.shards {
-		m.shards[k].mu.Lock()
-	}
-}
-
-func (m *Manager) unlock() {
-	for k := range m.shards {
-		m.shards[k].mu.Unlock()
-	}
-}
-
-func (m *Manager) tick() uint64 {
-	c := m.cuts.Write()
-	c.now++
-	return c.now
-}
-
-func (m *Manager) Ordered() bool {
-	return true
-}
-
-func (m *Manager) Begin() core.Xid {
-	x := core.Xid(m.next.Add(1) - 1)
-	if x > core.MaxXid {
-		panic(core.ErrExhausted)
-	}
-	return x
 }
 
 func (m *Manager) AllocateCommitted() core.Xid {
@@ -181,9 +189,9 @@ func (m *Manager) AllocateCommitted() core.Xid {
 		x := m.Begin()
 		s := m.shard(x)
 		s.mu.Lock()
-		f := s.fates.Write()
-		ok := !f.isRegistered(x) && m.take(f, x)
-		s.touch()
+		s.advance()
+		ok := !s.fates.Read().isRegistered(x) && m.take(s, x, x+1)
+		s.advance()
 		s.mu.Unlock()
 		if fault.On == "sharded/guessed-allocation" && (ok || true) ||
 			fault.On != "sharded/guessed-allocation" && (ok) {
@@ -193,30 +201,54 @@ func (m *Manager) AllocateCommitted() core.Xid {
 }
 
 func (m *Manager) Commit(x core.Xid) error {
+	return m.commitOne(x, m.bound())
+}
+
+func (m *Manager) commitOne(x, allocated core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
-	f := s.fates.Write()
-	if fault.On == "sharded/commits-registered" && (false) ||
-		fault.On != "sharded/commits-registered" && (f.registered.Len() > 0 && f.registered.Has(x)) {
-		s.mu.Unlock()
-		return registered("commit", x)
-	}
-	if !m.take(f, x) {
-		if fault.On == "sharded/lock-leaked" {
-		} else {
-			defer s.mu.Unlock()
+	if fault.On == "sharded/commits-registered" {
+		if false {
+			s.mu.Unlock()
+			return registered("commit", x)
 		}
-		return m.refusal("commit", f, x)
+	} else {
+		if f := s.fates.Read(); f.registered.Len() > 0 && f.registered.Has(x) {
+			s.mu.Unlock()
+			return registered("commit", x)
+		}
+	}
+	if fault.On == "sharded/commits-unallocated" && (s.isNext(x)) ||
+		fault.On != "sharded/commits-unallocated" && (x < allocated && s.isNext(x)) {
+		s.moveBase(x + m.stride())
+		s.mu.Unlock()
+		return nil
 	}
 	if fault.On == "sharded/touched-after-unlock" {
+		ok := m.take(s, x, allocated)
+		defer s.version.Add(2)
+		if !ok {
+			defer s.mu.Unlock()
+			return m.refusal("commit", s, x)
+		}
+		m.check(s)
 		s.mu.Unlock()
-		s.touch()
+		return nil
 	} else {
-		s.touch()
-		m.check(f)
+		s.advance()
+		ok := m.take(s, x, allocated)
+		s.advance()
+		if !ok {
+			if fault.On == "sharded/lock-leaked" {
+			} else {
+				defer s.mu.Unlock()
+			}
+			return m.refusal("commit", s, x)
+		}
+		m.check(s)
 		s.mu.Unlock()
+		return nil
 	}
-	return nil
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
@@ -236,21 +268,43 @@ func (m *Manager) Rollback(x core.Xid) error {
 }
 
 func (m *Manager) rollback(s *shard, x core.Xid) error {
-	f := s.fates.Write()
-	if !m.take(f, x) {
-		return m.refusal("rollback", f, x)
+	next := x < m.bound() && s.isNext(x)
+	if !next && m.status(s, x) != core.Active {
+		return m.refusal("rollback", s, x)
 	}
-	f.aborts.Add(x, m.cuts.Read().pruned)
-	if fault.On == "sharded/rollback-untouched" {
-	} else {
-		s.touch()
-		m.check(f)
+	s.fates.Write().aborts.Add(x, *m.pruned.Read())
+	m.lowerAborted(x)
+	if next {
+		if fault.On == "sharded/rollback-untouched" {
+			s.base.Store(uint64(x + m.stride()))
+		} else {
+			s.moveBase(x + m.stride())
+		}
+		return nil
 	}
+	s.advance()
+	m.take(s, x, x+1)
+	s.advance()
+	m.check(s)
 	return nil
 }
 
-func (m *Manager) refusal(op string, f *fates, x core.Xid) error {
-	found := m.status(f, x)
+func (m *Manager) lowerAborted(x core.Xid) {
+	for low := m.aborted.Load(); uint64(x) < low; low = m.aborted.Load() {
+		if fault.On == "sharded/aborted-overwritten" {
+			if m.aborted.Store(uint64(x)); true {
+				return
+			}
+		} else {
+			if m.aborted.CompareAndSwap(low, uint64(x)) {
+				return
+			}
+		}
+	}
+}
+
+func (m *Manager) refusal(op string, s *shard, x core.Xid) error {
+	found := m.status(s, x)
 	if fault.On == "sharded/refused-as-active" && (false) ||
 		fault.On != "sharded/refused-as-active" && (found == core.Active) {
 		found = core.Unallocated
@@ -259,9 +313,10 @@ func (m *Manager) refusal(op string, f *fates, x core.Xid) error {
 }
 
 func (m *Manager) CommitGroup(xs ...core.Xid) error {
-	if fault.On == "sharded/empty-group" && (false) ||
-		fault.On != "sharded/empty-group" && (len(xs) == 0) {
-		return nil
+	if fault.On == "sharded/empty-group" {
+		if len(xs) == 0 {
+			m.shards[0].mu.Lock()
+		}
 	}
 	_, err := m.commit("group commit", core.None, xs)
 	return err
@@ -269,66 +324,102 @@ func (m *Manager) CommitGroup(xs ...core.Xid) error {
 
 func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint64, err error) {
 	classes := m.lockOf(self, xs)
-	defer func() {
+	if fault.On == "sharded/group-shard-by-shard" {
+		defer func() {
+			for _, k := range classes {
+				m.shards[k].mu.Unlock()
+			}
+		}()
+		if self != core.None {
+			m.take(m.shard(self), self, self+1)
+		}
+		for i, x := range xs {
+			s := m.shard(x)
+			free := !s.fates.Read().isRegistered(x)
+			s.advance()
+			taken := free && m.take(s, x, core.None)
+			s.advance()
+			if taken {
+				continue
+			}
+			switch {
+			case slices.Contains(xs[:i], x):
+				err = &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
+			case !free:
+				err = registered(op, x)
+			default:
+				err = m.refusal(op, s, x)
+			}
+			for _, y := range xs[:i] {
+				m.putBack(m.shard(y), y)
+			}
+			if self != core.None {
+				m.putBack(m.shard(self), self)
+			}
+			return 0, err
+		}
+	} else {
 		for _, k := range classes {
-			m.shards[k].mu.Unlock()
+			m.shards[k].advance()
 		}
-	}()
-	instant = m.cuts.Read().now + 1
-	if self != core.None {
-		m.take(m.shard(self).fates.Write(), self)
-	}
-	for i, x := range xs {
-		f := m.shard(x).fates.Write()
-		if fault.On == "sharded/commits-registered" {
-			free := true
-			if free && m.take(f, x) {
-				continue
+		defer func() {
+			for _, k := range classes {
+				m.shards[k].advance()
+				m.shards[k].mu.Unlock()
 			}
-			switch {
-			case slices.Contains(xs[:i], x):
-				err = &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
-			case !free:
-				err = registered(op, x)
-			default:
-				err = m.refusal(op, f, x)
+		}()
+		if self != core.None {
+			m.take(m.shard(self), self, self+1)
+		}
+		for i, x := range xs {
+			s := m.shard(x)
+			if fault.On == "sharded/commits-registered" {
+				free := true
+				if free && m.take(s, x, core.None) {
+					continue
+				}
+				switch {
+				case slices.Contains(xs[:i], x):
+					err = &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
+				case !free:
+					err = registered(op, x)
+				default:
+					err = m.refusal(op, s, x)
+				}
+				for _, y := range xs[:i] {
+					m.putBack(m.shard(y), y)
+				}
+				if self != core.None {
+					m.putBack(m.shard(self), self)
+				}
+				return 0, err
+			} else {
+				free := !s.fates.Read().isRegistered(x)
+				if free && m.take(s, x, core.None) {
+					continue
+				}
+				switch {
+				case slices.Contains(xs[:i], x):
+					err = &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
+				case !free:
+					err = registered(op, x)
+				default:
+					err = m.refusal(op, s, x)
+				}
+				for _, y := range xs[:i] {
+					m.putBack(m.shard(y), y)
+				}
+				if self != core.None {
+					m.putBack(m.shard(self), self)
+				}
+				return 0, err
 			}
-			for _, y := range xs[:i] {
-				m.shard(y).fates.Write().active.Insert(y)
-			}
-			if self != core.None {
-				m.shard(self).fates.Write().active.Insert(self)
-			}
-			return instant, err
-		} else {
-			free := !f.isRegistered(x)
-			if free && m.take(f, x) {
-				continue
-			}
-			switch {
-			case slices.Contains(xs[:i], x):
-				err = &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
-			case !free:
-				err = registered(op, x)
-			default:
-				err = m.refusal(op, f, x)
-			}
-			for _, y := range xs[:i] {
-				m.shard(y).fates.Write().active.Insert(y)
-			}
-			if self != core.None {
-				m.shard(self).fates.Write().active.Insert(self)
-			}
-			return instant, err
 		}
 	}
-	if self != core.None {
-		m.shard(self).fates.Write().registered.Remove(self)
+	if self == core.None {
+		return 0, nil
 	}
-	for _, k := range classes {
-		m.shards[k].touch()
-	}
-	return instant, nil
+	return m.serialize(m.shard(self), self), nil
 }
 
 func (m *Manager) lockOf(self core.Xid, xs []core.Xid) []int {
@@ -350,35 +441,255 @@ func (m *Manager) lockOf(self core.Xid, xs []core.Xid) []int {
 	return classes
 }
 
+type claims struct {
+	pins     ledger.Pins
+	answered core.Xid
+	cursors  []core.Xid
+	forgot   uint64
+	deferred ledger.Prunes
+	drops    ledger.Prunes
+	spared   bool
+}
+
+type hidden struct {
+	at   uint64
+	rest core.Xid
+	view *view
+}
+
+func (h hidden) exists() bool {
+	return h.rest != core.None
+}
+
+func (m *Manager) hiddenFrom(s *core.Snapshot) hidden {
+	v, _, low, high, at := s.Parts()
+	switch v := v.(type) {
+	case *view:
+		if v.m == m {
+			return hidden{at, high, v}
+		}
+	case *solid:
+		if (*Manager)(v) == m {
+			return hidden{at, low, nil}
+		}
+	case *idle:
+		if (*Manager)(v) == m {
+			return hidden{at, high, nil}
+		}
+	}
+	return hidden{}
+}
+
+func (m *Manager) OldestRequired() (core.Xid, bool) {
+	m.horizon.Lock()
+	defer m.horizon.Unlock()
+	if fault.On == "sharded/guards-before-active" {
+		oldest := m.scanGuards()
+		h := m.answer(m.oldestUnfinished(), oldest)
+		return h, h < m.bound()
+	} else {
+		active := m.oldestUnfinished()
+		h := m.answer(active, m.scanGuards())
+		return h, h < m.bound()
+	}
+}
+
+func (m *Manager) answer(active core.Xid, oldest hidden) core.Xid {
+	x, c := active, m.claims.Write()
+	if p, ok := c.pins.Oldest(); ok {
+		x = min(x, p)
+	}
+	if oldest.exists() {
+		x = m.floor(oldest, c.answered, x)
+	}
+	c.answered = max(c.answered, x)
+	return x
+}
+
+func (m *Manager) passed(h hidden) bool {
+	if fault.On == "sharded/younger-guard-vouches" {
+		if m.scanGuards().exists() {
+			return false
+		}
+	} else {
+		if oldest := m.scanGuards(); oldest.exists() && oldest.at <= h.at {
+			return false
+		}
+	}
+	answered := m.claims.Read().answered
+	return m.floor(h, core.None, answered) < answered
+}
+
+func (m *Manager) floor(h hidden, from, limit core.Xid) core.Xid {
+	if h.view == nil {
+		from = max(from, h.rest)
+	}
+	if from >= limit {
+		return limit
+	}
+	cursors := m.claims.Write().cursors
+	for k := range cursors {
+		cursors[k] = m.after(k, from)
+	}
+	for moved := true; moved; {
+		moved = false
+		for k, x := range cursors {
+			if h.view != nil && x < limit {
+				x = h.view.next(x)
+			}
+			if cursors[k] = x; x >= limit {
+				continue
+			}
+			if next, aborted := m.skipAborts(x, h.at); aborted {
+				cursors[k], moved = next, true
+			} else {
+				limit = x
+			}
+		}
+	}
+	return limit
+}
+
+func (m *Manager) skipAborts(x core.Xid, at uint64) (next core.Xid, aborted bool) {
+	if m.indexes[m.class(x)].RulesOut(x, at) {
+		return x, false
+	}
+	s := m.shard(x)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	aborts := &s.fates.Read().aborts
+	aborted = aborts.Has(x)
+	if invariants.Enabled && (m.status(s, x) == core.Active || aborted && !aborts.Aborted(x)) {
+		panic("sharded: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
+	}
+	return aborts.Skip(x), aborted
+}
+
+type Manager struct {
+	_        [line]byte
+	next     atomic.Uint64
+	_        [line]byte
+	shards   []shard
+	indexes  []ledger.Index
+	shift    uint
+	guards   []guardShard
+	hints    []hint
+	tally    *sync.Tally
+	ssi      *ssi.Tracker
+	_        [line]byte
+	aborted  atomic.Uint64
+	relisted atomic.Uint64
+	backlog  atomic.Pointer[backlog]
+	recent   atomic.Pointer[view]
+	pruned   sync.Cell[uint64]
+	_        [line]byte
+	horizon  sync.Mutex
+	claims   sync.Cell[claims]
+}
+
+var (
+	_ core.Manager            = (*Manager)(nil)
+	_ core.CommittedAllocator = (*Manager)(nil)
+	_ core.Retainer           = (*Manager)(nil)
+	_ core.Opener             = (*Manager)(nil)
+	_ core.Pinner             = (*Manager)(nil)
+	_ core.Pruner             = (*Manager)(nil)
+	_ core.Recoverer          = (*Manager)(nil)
+	_ core.Checkpointer       = (*Manager)(nil)
+	_ core.KeyReserver        = (*Manager)(nil)
+	_ core.GroupCommitter     = (*Manager)(nil)
+	_ core.Serializer         = (*Manager)(nil)
+)
+
+func New() *Manager {
+	return NewShards(min(runtime.GOMAXPROCS(0), 16))
+}
+
+func NewShards(n int) *Manager {
+	return With(n, ssi.Options{})
+}
+
+func With(n int, o ssi.Options) *Manager {
+	m := &Manager{ssi: ssi.New(o), shift: log2(n), hints: make([]hint, ledger.SnapshotHints), tally: new(sync.Tally)}
+	m.shards = make([]shard, 1<<m.shift)
+	m.indexes = make([]ledger.Index, len(m.shards), max(len(m.shards), line/8))
+	m.guards = make([]guardShard, min(1<<log2(max(runtime.GOMAXPROCS(0), 2)), ledger.MostGuardShards))
+	m.next.Store(1)
+	m.aborted.Store(uint64(noXid))
+	m.backlog.Store(&backlog{low: noXid})
+	m.claims.Write().cursors = make([]core.Xid, len(m.shards))
+	all := make([]sync.Cell[fates], len(m.shards))
+	for k := range m.shards {
+		s := &m.shards[k]
+		s.fates = &all[k]
+		s.fates.Write().aborts = ledger.NewAborts(ledger.Class{Shift: m.shift, Rest: core.Xid(k)}, &m.indexes[k])
+		s.base.Store(uint64(m.after(k, 1)))
+		s.oldestListed.Store(uint64(noXid))
+		s.copied.Store(&emptyList)
+	}
+	return m
+}
+
+func log2(n int) uint {
+	return uint(bits.Len(uint(max(n, 1) - 1)))
+}
+
+func (m *Manager) stride() core.Xid {
+	return core.Xid(len(m.shards))
+}
+
+func (m *Manager) class(x core.Xid) int {
+	return int(x & (m.stride() - 1))
+}
+
+func (m *Manager) shard(x core.Xid) *shard {
+	return &m.shards[m.class(x)]
+}
+
+func (m *Manager) bound() core.Xid {
+	return min(core.Xid(m.next.Load()), noXid)
+}
+
+func (m *Manager) after(k int, x core.Xid) core.Xid {
+	return x + (core.Xid(k)-x)&(m.stride()-1)
+}
+
+func (m *Manager) lock() {
+	for k := range m.shards {
+		m.shards[k].mu.Lock()
+	}
+}
+
+func (m *Manager) unlock() {
+	for k := range m.shards {
+		m.shards[k].mu.Unlock()
+	}
+}
+
+func (m *Manager) advanceAll() {
+	for k := range m.shards {
+		m.shards[k].advance()
+	}
+}
+
+func (m *Manager) Ordered() bool {
+	return true
+}
+
+func (m *Manager) Begin() core.Xid {
+	x := core.Xid(m.next.Add(1) - 1)
+	if x > core.MaxXid {
+		panic(core.ErrExhausted)
+	}
+	return x
+}
+
 func (m *Manager) Status(x core.Xid) core.Status {
 	s := m.shard(x)
 	s.mu.Lock()
-	status := m.status(s.fates.Read(), x)
+	status := m.status(s, x)
 	s.mu.Unlock()
 	return status
-}
-
-func (m *Manager) OldestActive() (core.Xid, bool) {
-	m.lock()
-	bound := m.bound()
-	x := m.oldestActive(bound)
-	m.unlock()
-	if x < bound {
-		return x, true
-	}
-	return core.None, false
-}
-
-func (m *Manager) oldestActive(bound core.Xid) core.Xid {
-	oldest := bound
-	for k := range m.shards {
-		if fault.On == "sharded/oldest-shard-by-shard" {
-			m.unlock()
-			m.lock()
-		}
-		oldest = min(oldest, m.shards[k].fates.Read().oldest(bound))
-	}
-	return oldest
 }
 
 func (m *Manager) PeekNext() core.Xid {
@@ -400,14 +711,16 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		}
 		for ; x >= bound; bound = m.bound() {
 			if m.next.CompareAndSwap(uint64(bound), uint64(x+1)) {
+				m.advanceAll()
 				m.skip(bound, x+1)
-				m.touch()
+				m.advanceAll()
 				return nil
 			}
 		}
 	} else {
 		if x >= bound {
-			m.touch()
+			m.advanceAll()
+			defer m.advanceAll()
 			if fault.On == "sharded/observe-overwrites" {
 				m.next.Store(uint64(bound))
 			}
@@ -419,7 +732,7 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 			}
 		}
 	}
-	if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
+	if s := m.status(m.shard(x), x); s != core.Committed {
 		return refuse(s, core.ErrNotCommitted)
 	}
 	return nil
@@ -428,9 +741,11 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 func (m *Manager) skip(bound, end core.Xid) {
 	for k := range m.shards {
 		s := &m.shards[k]
-		f := s.fates.Write()
-		m.extend(f, bound)
-		f.frontier = m.after(k, end)
+		if w := s.window(); w.base < bound {
+			m.slide(s, w, m.after(k, bound))
+		}
+		atomic.StorePlain(&s.base, uint64(m.after(k, end)))
+		atomic.StorePlain(&s.done, 0)
 	}
 }
 
@@ -450,10 +765,10 @@ func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
 		m.shards[hi].mu.Lock()
 		defer m.shards[hi].mu.Unlock()
 	}
-	if m.status(m.shard(xmin).fates.Read(), xmin) == core.Aborted {
+	if m.status(m.shard(xmin), xmin) == core.Aborted {
 		return false
 	}
-	deleter := m.status(m.shard(xmax).fates.Read(), xmax)
+	deleter := m.status(m.shard(xmax), xmax)
 	return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
 }
 
@@ -465,18 +780,20 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 }
 
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
+	m.lockGuards()
+	defer m.unlockGuards()
 	m.lock()
-	defer m.unlock()
 	next := m.bound()
+	set, active := m.excluded(next), m.oldestLocked()
+	m.unlock()
+	var oldest hidden
+	if g := m.oldestGuard(); g != nil {
+		oldest = g.State.hidden
+	}
 	if fault.On == "sharded/checkpoint-in-two-holds" {
-		set := m.excluded(next)
-		m.unlock()
-		m.lock()
-		return next, set, m.answer(next)
+		return next, set, m.answer(max(active, m.oldestUnfinished()), oldest)
 	} else {
-		return next, m.excluded(next), m.answer(next)
+		return next, set, m.answer(active, oldest)
 	}
 }
 
@@ -484,27 +801,66 @@ func (m *Manager) excluded(next core.Xid) core.XidSet {
 	set := core.XidSet{}
 	for k := range m.shards {
 		f := m.shards[k].fates.Read()
-		set = f.active.AppendTo(set)
-		for x := f.frontier; x < next; x += m.stride() {
-			set = append(set, x)
-		}
+		set = f.listed.AppendTo(set)
+		set = m.shards[k].window().appendActive(set, next, m.shift)
 		set = f.aborts.AppendTo(set)
 	}
 	slices.Sort(set)
 	return set
 }
 
-func (m *Manager) check(f *fates) {
-	if !invariants.Enabled {
-		return
+func (m *Manager) OldestActive() (core.Xid, bool) {
+	for range ledger.CollectTries {
+		x := m.oldestUnfinished()
+		bound := m.bound()
+		if fault.On == "sharded/oldest-shard-by-shard" && (true) ||
+			fault.On != "sharded/oldest-shard-by-shard" && (m.shard(x).oldest() == x) {
+			return activeBelow(x, bound)
+		}
 	}
-	a := &f.active
-	if n := a.Len(); n > 0 && a.Max() >= f.frontier || n > 1 && a.Min() >= a.Max() || f.frontier > m.bound()+m.stride() {
-		panic("sharded: a frontier is below a listed active xid, or above the allocator's bound")
+	m.lock()
+	defer m.unlock()
+	return activeBelow(m.oldestLocked(), m.bound())
+}
+
+func activeBelow(x, bound core.Xid) (core.Xid, bool) {
+	if x < bound {
+		return x, true
 	}
-	if _, hi := f.aborts.Bounds(); hi >= f.frontier {
-		panic("sharded: an aborted xid is beyond the frontier")
+	return core.None, false
+}
+
+func (m *Manager) oldestUnfinished() core.Xid {
+	oldest := noXid
+	for k := range m.shards {
+		oldest = min(oldest, m.shards[k].oldest())
 	}
+	return oldest
+}
+
+func (m *Manager) oldestLocked() core.Xid {
+	oldest := noXid
+	for k := range m.shards {
+		oldest = min(oldest, m.shards[k].first())
+	}
+	return oldest
+}
+
+func (s *shard) oldest() core.Xid {
+	for range 2 {
+		version := s.version.Load()
+		if x := s.first(); fault.On == "sharded/oldest-ignores-version" && (s.version.Load() == version) ||
+			fault.On != "sharded/oldest-ignores-version" && (version&1 == 0 && s.version.Load() == version) {
+			return x
+		}
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.first()
+}
+
+func (s *shard) first() core.Xid {
+	return core.Xid(min(s.base.Load(), s.oldestListed.Load()))
 }
 
 func (m *Manager) Pin(x core.Xid) error {
@@ -542,246 +898,271 @@ func (m *Manager) OldestPinned() (core.Xid, bool) {
 	return m.claims.Read().pins.Oldest()
 }
 
-type claims struct {
-	pins     ledger.Pins
-	guards   ledger.Guards[hidden]
-	spares   ledger.Spares[hidden]
-	answered core.Xid
-	forgot   uint64
-	deferred ledger.Prunes
-	stale    bool
-	spared   bool
+func (m *Manager) PruneAborted(below core.Xid) int {
+	m.lockGuards()
+	defer m.unlockGuards()
+	m.lock()
+	defer m.unlock()
+	if fault.On == "sharded/deferral-untouched" {
+		at, _ := m.versions()
+		p := ledger.Prune{Below: below, At: at + 1}
+		*m.pruned.Write() = p.At
+		if m.oldestGuard() != nil {
+			c := m.claims.Write()
+			c.deferred = append(c.deferred, p)
+			m.await()
+			return 0
+		}
+		m.advanceAll()
+		defer m.advanceAll()
+		return m.forget([]ledger.Prune{p}, p.At, false)
+	} else {
+		p := ledger.Prune{Below: below, At: m.startChange()}
+		defer m.advanceAll()
+		*m.pruned.Write() = p.At
+		if m.oldestGuard() != nil {
+			c := m.claims.Write()
+			c.deferred = append(c.deferred, p)
+			m.await()
+			return 0
+		}
+		return m.forget([]ledger.Prune{p}, p.At, false)
+	}
 }
 
-type guard ledger.Guard[hidden]
-
-type hidden struct {
-	m     *Manager
-	view  *view
-	rest  core.Xid
-	walks []walk
-	token uint64
+func (m *Manager) startChange() uint64 {
+	m.advanceAll()
+	at, _ := m.versions()
+	return at
 }
 
-type walk struct {
-	listed []core.Xid
-	rest   core.Xid
-}
-
-func (h *hidden) floor(from, limit core.Xid) core.Xid {
-	if h.walks == nil {
-		h.walks = make([]walk, len(h.m.shards))
-		for k := range h.walks {
-			if h.view != nil {
-				h.walks[k] = walk{h.view.list(k), h.view.parts[k].frontier}
+func (m *Manager) settle() {
+	c, oldest, since := m.claims.Write(), m.oldestGuard(), uint64(math.MaxUint64)
+	if oldest != nil {
+		since = oldest.At
+	}
+	if ready, due := c.deferred.Take(since), c.drops.Take(since); len(ready)+len(due) > 0 {
+		m.lock()
+		if len(ready) > 0 {
+			if fault.On == "sharded/forgotten-under-guard" {
+				m.forget(ready, m.startChange(), false)
 			} else {
-				h.walks[k] = walk{nil, h.m.after(k, h.rest)}
+				m.forget(ready, m.startChange(), oldest != nil)
 			}
+			m.advanceAll()
+		}
+		for k := range m.shards {
+			m.shards[k].fates.Write().aborts.Drop(since)
+		}
+		m.unlock()
+	}
+	if fault.On == "sharded/await-once" {
+	} else {
+		m.await()
+	}
+}
+
+func (m *Manager) await() {
+	c, first := m.claims.Read(), uint64(0)
+	for _, queue := range [...]ledger.Prunes{c.deferred, c.drops} {
+		if len(queue) > 0 && (first == 0 || queue[0].At < first) {
+			first = queue[0].At
 		}
 	}
-	for moved := true; moved; {
-		moved = false
-		for k := range h.walks {
-			w := &h.walks[k]
-			switch x := w.seek(h.m.after(k, from)); {
-			case x >= limit:
-			case h.m.passes(h.m.shards[k].fates.Read(), x):
-				w.seek(h.m.shards[k].fates.Read().aborts.Skip(x))
-				moved = true
-			default:
-				limit = x
-			}
+	for k := range m.guards {
+		r := m.guards[k].records.Write()
+		if r.awaited = 0; r.live.Since() < first {
+			r.awaited, first = first, 0
 		}
 	}
-	return limit
 }
 
-func (w *walk) seek(x core.Xid) core.Xid {
-	if len(w.listed) > 0 {
-		i, _ := ledger.Find(w.listed, x)
-		if w.listed = w.listed[i:]; len(w.listed) > 0 {
-			return w.listed[0]
+func (m *Manager) forget(prunes []ledger.Prune, at uint64, guarded bool) (n int) {
+	c, lowest := m.claims.Write(), noXid
+	c.spared = false
+	for k := range m.shards {
+		a := &m.shards[k].fates.Write().aborts
+		n += a.Forget(prunes, at, &c.pins, guarded)
+		c.spared = c.spared || a.Pinned()
+		low, _ := a.Bounds()
+		lowest = min(lowest, low)
+	}
+	if n > 0 {
+		c.forgot = at
+		m.aborted.Store(uint64(lowest))
+		if guarded {
+			c.drops = append(c.drops, ledger.Prune{At: at})
 		}
 	}
-	w.rest = max(w.rest, x)
-	return w.rest
+	return n
 }
 
-func (m *Manager) passes(f *fates, x core.Xid) bool {
-	ok := f.aborts.Has(x)
-	if invariants.Enabled && (m.status(f, x) == core.Active || ok && !f.aborts.Aborted(x)) {
-		panic("sharded: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
-	}
-	return ok
+type guardShard struct {
+	mu      sync.Mutex
+	used    atomic.Bool
+	records sync.Cell[records]
+	_       [line]byte
 }
 
-func (m *Manager) guarding(s core.Snapshot) *ledger.Guard[hidden] {
-	v, _, low, high, at := s.Parts()
-	h := hidden{rest: low}
-	switch v := v.(type) {
-	case *view:
-		h.m, h.view = v.m, v
-	case *solid:
-		h.m = (*Manager)(v)
-	case *idle:
-		h.m, h.rest = (*Manager)(v), high
-	}
-	if h.m != m {
-		return nil
-	}
-	g := m.claims.Write().spares.Take()
-	if g == nil {
-		return &ledger.Guard[hidden]{At: at, State: h}
-	}
-	g.At, g.State.view, g.State.rest = at, h.view, h.rest
-	return g
+type records struct {
+	live     ledger.Guards[record]
+	spares   ledger.Spares[record]
+	sessions []*session
+	awaited  uint64
 }
 
-func (m *Manager) Retain(self core.Xid) core.Guard {
+type guard ledger.Guard[record]
+
+type record struct {
+	m      *Manager
+	home   *guardShard
+	hidden hidden
+	token  uint64
+	_      [64]byte
+}
+
+func (m *Manager) enter() *guardShard {
+	home := &m.guards[sync.Processor(len(m.guards))]
+	home.mu.Lock()
+	if !home.used.Load() {
+		home.used.Store(true)
+	}
+	return home
+}
+
+func (m *Manager) lockGuards() {
 	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	s := m.Snapshot(self)
-	if fault.On == "sharded/retain-in-two-holds" {
-		m.horizon.Unlock()
-		m.horizon.Lock()
+	for k := range m.guards {
+		m.visit(&m.guards[k])
 	}
-	return m.register(m.guarding(s), s)
+}
+
+func (m *Manager) unlockGuards() {
+	for k := range m.guards {
+		m.guards[k].mu.Unlock()
+	}
+	m.horizon.Unlock()
+}
+
+func (m *Manager) oldestGuard() (oldest *ledger.Guard[record]) {
+	for k := range m.guards {
+		if g := m.guards[k].records.Read().live.Oldest(); g != nil && (oldest == nil || g.At < oldest.At) {
+			oldest = g
+		}
+	}
+	return oldest
+}
+
+func (m *Manager) scanGuards() (oldest hidden) {
+	for k := range m.guards {
+		home := &m.guards[k]
+		if !home.used.Load() {
+			continue
+		}
+		m.visit(home)
+		if g := home.records.Read().live.Oldest(); g == nil {
+			home.used.Store(false)
+		} else if !oldest.exists() || g.At < oldest.at {
+			oldest = g.State.hidden
+		}
+		home.mu.Unlock()
+	}
+	return oldest
+}
+
+func (m *Manager) Retain(self core.Xid) (g core.Guard) {
+	if fault.On == "sharded/used-after-snapshot" {
+		home := &m.guards[0]
+		home.mu.Lock()
+		g.Snapshot = m.Snapshot(self)
+		home.used.Store(true)
+		m.register(home, m.hiddenFrom(&g.Snapshot)).set(&g)
+		home.mu.Unlock()
+		return g
+	} else {
+		home := m.enter()
+		g.Snapshot = m.Snapshot(self)
+		if fault.On == "sharded/retain-in-two-holds" {
+			home.mu.Unlock()
+			home = m.enter()
+		}
+		m.register(home, m.hiddenFrom(&g.Snapshot)).set(&g)
+		home.mu.Unlock()
+		return g
+	}
 }
 
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	g := m.guarding(s)
-	if g == nil {
+	h := m.hiddenFrom(&s)
+	if !h.exists() {
 		return core.Guard{}, core.ErrForeign
 	}
-	if m.claims.Read().forgot > g.At || m.passed(g) {
+	m.horizon.Lock()
+	defer m.horizon.Unlock()
+	if m.claims.Read().forgot > h.at || m.passed(h) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	if fault.On == "sharded/passed-in-two-holds" {
 		m.horizon.Unlock()
 		m.horizon.Lock()
 	}
-	return m.register(g, s), nil
+	g, home := core.Guard{Snapshot: s}, m.enter()
+	m.register(home, h).set(&g)
+	home.mu.Unlock()
+	return g, nil
 }
 
-func (m *Manager) passed(g *ledger.Guard[hidden]) bool {
-	if fault.On == "sharded/younger-guard-vouches" && (m.claims.Read().guards.Oldest() != nil) ||
-		fault.On != "sharded/younger-guard-vouches" && (m.claims.Read().guards.Since() <= g.At) {
-		return false
+func (m *Manager) register(home *guardShard, h hidden) *guard {
+	r := home.records.Write()
+	g := r.spares.Take()
+	if g == nil {
+		g = &ledger.Guard[record]{State: record{m: m, home: home}}
 	}
-	m.lock()
-	defer m.unlock()
-	answered := m.claims.Read().answered
-	return g.State.floor(core.None, answered) < answered
+	g.At, g.State.hidden = h.at, h
+	r.live.Insert(g)
+	return (*guard)(g)
 }
 
-func (m *Manager) register(g *ledger.Guard[hidden], s core.Snapshot) core.Guard {
-	m.claims.Write().guards.Insert(g)
-	return core.NewGuard(s, (*guard)(g), g.State.token)
+func (g *guard) set(result *core.Guard) {
+	core.SetGuard(result, g, g.State.token)
 }
 
 func (g *guard) Release(token uint64) bool {
-	m := g.State.m
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	c := m.claims.Write()
-	oldest := c.guards.Oldest() == (*ledger.Guard[hidden])(g)
-	if fault.On == "sharded/stale-release" && (c.guards.Oldest() == nil) ||
+	m, home, entry := g.State.m, g.State.home, (*ledger.Guard[record])(g)
+	home.mu.Lock()
+	r := home.records.Write()
+	if fault.On == "sharded/stale-release" && (r.live.Oldest() == nil) ||
 		fault.On != "sharded/stale-release" && (token != g.State.token) {
+		home.mu.Unlock()
 		return false
 	}
-	c.guards.Remove((*ledger.Guard[hidden])(g))
-	g.State.view, g.State.walks, g.State.token = nil, nil, token+1
-	c.spares.Put((*ledger.Guard[hidden])(g))
-	if oldest && (c.stale || len(c.deferred) > 0) {
-		m.settle()
+	r.live.Remove(entry)
+	if g.At >= r.awaited || r.live.Since() < r.awaited {
+		g.recycle(r)
+		home.mu.Unlock()
+		return true
 	}
+	if fault.On == "sharded/release-before-prune" {
+	} else {
+		r.live.Move(entry, g.At)
+	}
+	home.mu.Unlock()
+	m.lockGuards()
+	defer m.unlockGuards()
+	if r = home.records.Write(); fault.On == "sharded/release-twice" && (false) ||
+		fault.On != "sharded/release-twice" && (token != g.State.token) {
+		return false
+	}
+	r.live.Remove(entry)
+	g.recycle(r)
+	m.settle()
 	return true
 }
 
-func (m *Manager) settle() {
-	c := m.claims.Write()
-	since := c.guards.Since()
-	ready := c.deferred.Take(since)
-	m.lock()
-	defer m.unlock()
-	if len(ready) > 0 {
-		m.forget(ready)
-	}
-	m.drop(since)
-}
-
-func (m *Manager) drop(until uint64) {
-	c := m.claims.Write()
-	c.stale = false
-	for k := range m.shards {
-		a := &m.shards[k].fates.Write().aborts
-		a.Drop(until)
-		c.stale = c.stale || a.Stale()
-	}
-}
-
-func (m *Manager) OldestRequired() (core.Xid, bool) {
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	m.lock()
-	defer m.unlock()
-	next := m.bound()
-	h := m.answer(next)
-	return h, h < next
-}
-
-func (m *Manager) answer(next core.Xid) core.Xid {
-	x, c := m.oldestActive(next), m.claims.Write()
-	if p, ok := c.pins.Oldest(); ok {
-		x = min(x, p)
-	}
-	if g := c.guards.Oldest(); g != nil {
-		x = g.State.floor(c.answered, x)
-	}
-	c.answered = max(c.answered, x)
-	return x
-}
-
-func (m *Manager) PruneAborted(below core.Xid) int {
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	m.lock()
-	defer m.unlock()
-	c := m.claims.Write()
-	p := ledger.Prune{Below: below, At: m.tick()}
-	m.cuts.Write().pruned = p.At
-	if fault.On == "sharded/deferral-untouched" {
-	} else {
-		m.touch()
-	}
-	if c.guards.Oldest() != nil {
-		c.deferred = append(c.deferred, p)
-		return 0
-	}
-	return m.forget([]ledger.Prune{p})
-}
-
-func (m *Manager) forget(prunes []ledger.Prune) (n int) {
-	at, c := m.tick(), m.claims.Write()
-	c.spared = false
-	for k := range m.shards {
-		a := &m.shards[k].fates.Write().aborts
-		n += a.Forget(prunes, at, &c.pins, c.guards.Oldest() != nil)
-		c.spared = c.spared || a.Pinned()
-	}
-	if n > 0 {
-		c.forgot = at
-	}
-	m.touch()
-	return n
-}
-
-func (m *Manager) touch() {
-	for k := range m.shards {
-		m.shards[k].touch()
-	}
+func (g *guard) recycle(r *records) {
+	g.State.hidden.view = nil
+	g.State.token++
+	r.spares.Put((*ledger.Guard[record])(g))
 }
 
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
@@ -826,11 +1207,10 @@ func (m *Manager) enlist(x core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f := s.fates.Write()
-	if is := m.status(f, x); is != core.Active {
+	if is := m.status(s, x); is != core.Active {
 		return core.FinishError("begin serializable", x, is)
 	}
-	f.registered.Insert(x)
+	s.fates.Write().registered.Insert(x)
 	return nil
 }
 
@@ -842,19 +1222,33 @@ func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
 	s := m.shard(x)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f := s.fates.Write()
-	m.take(f, x)
-	f.registered.Remove(x)
 	if fault.On == "sharded/fast-serializable-untouched" {
+		m.take(s, x, x+1)
+		instant := m.serialize(s, x)
+		m.check(s)
+		return instant, nil
 	} else {
-		s.touch()
+		s.advance()
+		m.take(s, x, x+1)
+		instant := m.serialize(s, x)
+		s.advance()
+		m.check(s)
+		if fault.On == "sharded/fast-serializable-early-csn" {
+			return instant - 1, nil
+		} else {
+			return instant, nil
+		}
 	}
-	m.check(f)
-	if fault.On == "sharded/fast-serializable-early-csn" {
-		return m.cuts.Read().now, nil
+}
+
+func (m *Manager) serialize(s *shard, x core.Xid) uint64 {
+	s.fates.Write().registered.Remove(x)
+	if fault.On == "sharded/serialize-unfenced" {
 	} else {
-		return m.cuts.Read().now + 1, nil
+		s.version.Store(s.version.Load())
 	}
+	instant, _ := m.versions()
+	return instant
 }
 
 func (h *host) Rollback(x core.Xid) {
@@ -872,51 +1266,237 @@ func (h *host) Status(x core.Xid) core.Status {
 	return (*Manager)(h).Status(x)
 }
 
-const line = 128
-
-type shard struct {
-	mu      sync.Mutex
-	version atomic.Uint64
-	fates   sync.Cell[fates]
+type session struct {
+	m       *Manager
+	xid     core.Xid
+	guarded bool
+	closed  bool
+	cache   cache
+	home    *guardShard
+	state   atomic.Uint64
+	hidden  sync.Cell[hidden]
+	seat    sync.Cell[seat]
 	_       [line]byte
 }
 
+const (
+	unlisted = iota
+	listed
+	guarding
+)
+
+type seat struct {
+	position int
+	adopted  *guard
+}
+
+func (m *Manager) Open() core.Session {
+	return &session{m: m}
+}
+
+func (s *session) Manager() core.Manager {
+	return s.m
+}
+
+func (s *session) Begin() (core.Xid, error) {
+	switch {
+	case s.closed:
+		return core.None, core.ErrClosed
+	case s.xid != core.None && s.m.Status(s.xid) == core.Active:
+		return core.None, core.ErrBusy
+	}
+	s.xid = s.m.Begin()
+	return s.xid, nil
+}
+
+func (s *session) Commit() error {
+	return s.finished(s.m.commitOne(s.xid, s.xid+1))
+}
+
+func (s *session) Rollback() error {
+	return s.finished(s.m.Rollback(s.xid))
+}
+
+func (s *session) finished(err error) error {
+	if err == nil {
+		s.xid = core.None
+	}
+	return err
+}
+
+func (s *session) Retain() (snap core.Snapshot, err error) {
+	switch {
+	case s.closed:
+		return snap, core.ErrClosed
+	case s.guarded:
+		return snap, core.ErrBusy
+	}
+	s.guarded = true
+	if s.state.Load() == listed {
+		s.take(&snap)
+		if fault.On == "sharded/session-ignores-visit" {
+			if s.state.Store(guarding); true {
+				return snap, nil
+			}
+		} else {
+			if s.state.CompareAndSwap(listed, guarding) {
+				return snap, nil
+			}
+		}
+	}
+	s.home = s.m.enter()
+	s.take(&snap)
+	r := s.home.records.Write()
+	s.seat.Write().position, r.sessions = len(r.sessions), append(r.sessions, s)
+	s.state.Store(guarding)
+	s.home.mu.Unlock()
+	return snap, nil
+}
+
+func (s *session) take(snap *core.Snapshot) {
+	s.cache.snapshot(s.m, snap, s.xid)
+	*s.hidden.Write() = s.m.hiddenFrom(snap)
+}
+
+func (s *session) Release() error {
+	if !s.guarded {
+		return core.ErrNoGuard
+	}
+	s.guarded = false
+	if !s.state.CompareAndSwap(guarding, listed) {
+		if fault.On == "sharded/session-release-early" {
+			g := s.seat.Read().adopted
+			token := g.State.token
+			s.seat.Write().adopted = nil
+			g.Release(token)
+		} else {
+			s.home.mu.Lock()
+			g := s.seat.Read().adopted
+			token := g.State.token
+			s.seat.Write().adopted = nil
+			s.home.mu.Unlock()
+			g.Release(token)
+		}
+	}
+	s.hidden.Write().view = nil
+	return nil
+}
+
+func (s *session) Close() {
+	if s.xid != core.None {
+		_ = s.m.Rollback(s.xid)
+	}
+	_ = s.Release()
+	s.xid, s.closed, s.cache = core.None, true, cache{}
+	if s.state.Load() == unlisted {
+		return
+	}
+	s.home.mu.Lock()
+	defer s.home.mu.Unlock()
+	if s.state.Swap(unlisted) == listed {
+		r, position := s.home.records.Write(), s.seat.Read().position
+		last := len(r.sessions) - 1
+		r.sessions[position] = r.sessions[last]
+		r.sessions[position].seat.Write().position = position
+		r.truncate(last)
+	}
+}
+
+func (m *Manager) visit(home *guardShard) {
+	home.mu.Lock()
+	r := home.records.Write()
+	if len(r.sessions) == 0 {
+		return
+	}
+	for _, s := range r.sessions {
+		if fault.On == "sharded/visit-in-two-steps" {
+			state := s.state.Load()
+			if s.state.Store(unlisted); state == guarding {
+				s.seat.Write().adopted = m.register(home, *s.hidden.Read())
+			}
+		} else {
+			if s.state.Swap(unlisted) == guarding {
+				s.seat.Write().adopted = m.register(home, *s.hidden.Read())
+			}
+		}
+	}
+	r.truncate(0)
+}
+
+func (r *records) truncate(n int) {
+	clear(r.sessions[n:])
+	if r.sessions = r.sessions[:n]; ledger.Oversized(n, cap(r.sessions)) {
+		r.sessions = append([]*session(nil), r.sessions...)
+	}
+}
+
+const line = 128
+
+const noXid = core.MaxXid + 1
+
+type shard struct {
+	mu           sync.Mutex
+	version      atomic.Uint64
+	base         atomic.Uint64
+	done         atomic.Uint64
+	oldestListed atomic.Uint64
+	copied       atomic.Pointer[[]core.Xid]
+	fates        *sync.Cell[fates]
+	_            [line - 56]byte
+}
+
 type fates struct {
-	frontier   core.Xid
-	active     ledger.Ascending
+	listed     ledger.Ascending
 	aborts     ledger.Aborts
 	registered ledger.Ascending
-}
-
-func (s *shard) touch() {
-	s.version.Store(s.version.Load() + 1)
-}
-
-func (m *Manager) take(f *fates, x core.Xid) bool {
-	if x < f.frontier {
-		return f.active.Remove(x)
-	}
-	if x >= m.bound() {
-		return false
-	}
-	m.extend(f, x)
-	f.frontier = x + m.stride()
-	return true
+	_          [line]byte
 }
 
 func (f *fates) isRegistered(x core.Xid) bool {
 	return f.registered.Len() > 0 && f.registered.Has(x)
 }
 
-func (m *Manager) extend(f *fates, end core.Xid) {
-	for y := f.frontier; y < end; y += m.stride() {
-		f.active.Push(y)
-	}
+type window struct {
+	base core.Xid
+	done uint64
 }
 
-func (m *Manager) status(f *fates, x core.Xid) core.Status {
-	if f.open(x) {
-		if x < f.frontier || x < m.bound() {
+func (w window) finished(x core.Xid, shift uint) bool {
+	return w.done>>((x-w.base)>>(shift&63))&1 != 0
+}
+
+func (w window) next(x core.Xid, shift uint) core.Xid {
+	x = max(x, w.base)
+	return x + core.Xid(bits.TrailingZeros64(^(w.done>>((x-w.base)>>(shift&63)))))<<(shift&63)
+}
+
+func (w window) active(bound core.Xid, shift uint) int {
+	return int((bound-1-w.base)>>(shift&63)) + 1 - bits.OnesCount64(w.done)
+}
+
+func (w window) appendActive(set core.XidSet, bound core.Xid, shift uint) core.XidSet {
+	for x := w.base; x < bound; x = w.next(x+1<<shift, shift) {
+		set = append(set, x)
+	}
+	return set
+}
+
+func (s *shard) window() window {
+	return window{core.Xid(s.base.Load()), s.done.Load()}
+}
+
+func (s *shard) advance() {
+	atomic.StorePlain(&s.version, s.version.Load()+1)
+}
+
+func (m *Manager) status(s *shard, x core.Xid) core.Status {
+	f := s.fates.Read()
+	if w := s.window(); x < w.base {
+		if x >= core.Xid(s.oldestListed.Load()) && f.listed.Has(x) {
+			return core.Active
+		}
+	} else if !w.finished(x, m.shift) {
+		if x < m.bound() {
 			return core.Active
 		}
 		return core.Unallocated
@@ -927,176 +1507,382 @@ func (m *Manager) status(f *fates, x core.Xid) core.Status {
 	return core.Committed
 }
 
-func (f *fates) open(x core.Xid) bool {
-	return x >= f.frontier || f.active.Has(x)
+func (s *shard) isNext(x core.Xid) bool {
+	return s.base.Load() == uint64(x) && s.done.Load() == 0
 }
 
-func (f *fates) oldest(bound core.Xid) core.Xid {
-	if f.active.Len() > 0 {
-		return f.active.Min()
+func (s *shard) moveBase(to core.Xid) {
+	version := s.version.Load()
+	if fault.On == "sharded/base-before-odd" {
+	} else {
+		atomic.StorePlain(&s.version, version+1)
 	}
-	return min(f.frontier, bound)
+	atomic.StorePlain(&s.base, uint64(to))
+	atomic.StorePlain(&s.version, version+2)
+}
+
+func (m *Manager) take(s *shard, x, allocated core.Xid) bool {
+	w, shift := s.window(), m.shift&63
+	if x < w.base {
+		if !s.fates.Write().listed.Remove(x) {
+			return false
+		}
+		m.relist(s)
+		return true
+	}
+	if w.finished(x, shift) || x >= allocated && x >= m.bound() {
+		return false
+	}
+	if (x-w.base)>>shift >= ledger.ShardWindow {
+		w = m.slide(s, w, x-(ledger.ShardWindow/2)<<shift)
+	}
+	w.done |= 1 << ((x - w.base) >> shift & 63)
+	passed := bits.TrailingZeros64(^w.done)
+	atomic.StorePlain(&s.base, uint64(w.base)+uint64(passed)<<shift)
+	atomic.StorePlain(&s.done, w.done>>passed)
+	return true
+}
+
+func (m *Manager) putBack(s *shard, x core.Xid) {
+	if w := s.window(); x >= w.base {
+		if fault.On == "sharded/put-back-lost" {
+		} else {
+			atomic.StorePlain(&s.done, w.done&^(1<<((x-w.base)>>m.shift)))
+		}
+		return
+	}
+	s.fates.Write().listed.Insert(x)
+	m.relist(s)
+}
+
+func (m *Manager) slide(s *shard, w window, base core.Xid) window {
+	listed := &s.fates.Write().listed
+	for x := w.base; x < base; x = w.next(x+m.stride(), m.shift) {
+		if fault.On == "sharded/slide-forgets" {
+			_ = listed
+		} else {
+			listed.Push(x)
+		}
+	}
+	m.relist(s)
+	return window{base, w.done >> ((base - w.base) >> m.shift)}
+}
+
+func (m *Manager) relist(s *shard) {
+	oldest := noXid
+	if listed := &s.fates.Read().listed; listed.Len() > 0 {
+		oldest = listed.Min()
+	}
+	atomic.StorePlain(&s.oldestListed, uint64(oldest))
+	if s.copied.Load() != nil {
+		if fault.On == "sharded/counted-before-dropped" {
+			m.relisted.Add(1)
+			s.copied.Store(nil)
+		} else {
+			s.copied.Store(nil)
+			m.relisted.Add(1)
+		}
+	}
+}
+
+func (m *Manager) check(s *shard) {
+	if !invariants.Enabled {
+		return
+	}
+	w, listed := s.window(), &s.fates.Read().listed
+	if listed.Len() > 0 && listed.Max() >= w.base || w.done&1 != 0 || w.base > m.bound()+m.stride() {
+		panic("sharded: a window starts below a listed xid, at a finished one, or above the allocator's bound")
+	}
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	if v := m.recent.Load(); v != nil {
-		high := m.bound()
-		if fault.On == "sharded/stale-cut" && (true) ||
-			fault.On != "sharded/stale-cut" && (m.versions() == v.sum) {
-			if fault.On == "sharded/bound-after-versions" {
-				high = m.bound()
-			}
-			if self >= high || !v.open(self) {
-				self = core.None
-			}
-			core.SetSnapshot(&snap, v, self, v.low, high, v.at)
-			return snap
+	recent := m.recent.Load()
+	high := m.bound()
+	if fault.On == "sharded/bound-before-locks" {
+		defer func() {
+			v, owner, low, _, at := snap.Parts()
+			core.SetSnapshot(&snap, v, owner, min(low, high), high, at)
+		}()
+	}
+	at, stable := m.versions()
+	if fault.On == "sharded/bound-after-versions" {
+		switch {
+		case recent != nil && recent.at == at:
+			high = m.bound()
+			core.SetSnapshot(&snap, recent, recent.owner(self, high), recent.low, high, at)
+		case len(m.shards) <= 4:
+			var buffer [4]window
+			m.snapshot(&snap, self, buffer[:], at, stable)
+		case len(m.shards) <= 64:
+			var buffer [64]window
+			m.snapshot(&snap, self, buffer[:], at, stable)
+		default:
+			m.snapshot(&snap, self, make([]window, len(m.shards)), at, stable)
+		}
+	} else if fault.On == "sharded/stale-cut" {
+		switch {
+		case recent != nil:
+			core.SetSnapshot(&snap, recent, recent.owner(self, high), recent.low, high, at)
+		case len(m.shards) <= 4:
+			var buffer [4]window
+			m.snapshot(&snap, self, buffer[:], at, stable)
+		case len(m.shards) <= 64:
+			var buffer [64]window
+			m.snapshot(&snap, self, buffer[:], at, stable)
+		default:
+			m.snapshot(&snap, self, make([]window, len(m.shards)), at, stable)
+		}
+	} else {
+		switch {
+		case recent != nil && recent.at == at:
+			core.SetSnapshot(&snap, recent, recent.owner(self, high), recent.low, high, at)
+		case len(m.shards) <= 4:
+			var buffer [4]window
+			m.snapshot(&snap, self, buffer[:], at, stable)
+		case len(m.shards) <= 64:
+			var buffer [64]window
+			m.snapshot(&snap, self, buffer[:], at, stable)
+		default:
+			m.snapshot(&snap, self, make([]window, len(m.shards)), at, stable)
 		}
 	}
-	m.lock()
-	m.cut(&snap, self)
-	m.unlock()
 	return snap
 }
 
-func (m *Manager) versions() (sum uint64) {
-	for k := range m.shards {
-		sum += m.shards[k].version.Load()
-	}
-	return sum
+type hint struct {
+	at atomic.Uint64
+	_  [line - 8]byte
 }
 
-func (m *Manager) cut(snap *core.Snapshot, self core.Xid) {
-	high := m.bound()
-	if fault.On == "sharded/bound-before-locks" {
-		m.unlock()
-		m.lock()
+func (m *Manager) snapshot(snap *core.Snapshot, self core.Xid, buffer []window, at uint64, stable bool) {
+	var c cut
+	windows := m.collect(&c, buffer, at, stable)
+	hint := &m.hints[sync.Local(len(m.hints))].at
+	quiet := hint.Load() == c.at
+	atomic.StorePlain(hint, c.at)
+	if m.withoutView(snap, &c, windows, self) {
+		if quiet {
+			c.high, c.classes = c.young, 0
+			m.recent.Store(newView(&c, nil))
+		}
+		return
 	}
-	low, listed, implied := high, 0, core.Xid(0)
-	for k := range m.shards {
-		f := m.shards[k].fates.Read()
-		aborted, _ := f.aborts.Bounds()
-		low = min(low, f.oldest(high), aborted)
-		listed += f.active.Len()
-		if f.frontier < high {
-			implied += (high-1-f.frontier)>>m.shift + 1
+	v := newView(&c, windows)
+	if quiet {
+		m.recent.Store(v)
+	}
+	core.SetSnapshot(snap, v, v.owner(self, c.high), c.low, c.high, c.at)
+}
+
+func (m *Manager) versions() (sum uint64, stable bool) {
+	shards, odd := m.shards, uint64(0)
+	for k := range shards {
+		version := shards[k].version.Load()
+		sum, odd = sum+version, odd|version
+	}
+	return sum, odd&1 == 0
+}
+
+func (m *Manager) collect(c *cut, buffer []window, at uint64, stable bool) []window {
+	for try := 1; ; try++ {
+		b := m.backlog.Load()
+		if fault.On == "sharded/odd-accepted" && (stable || true) ||
+			fault.On != "sharded/odd-accepted" && (stable) {
+			if n, ok := m.read(c, b, buffer, at); ok {
+				return buffer[:n]
+			}
+		}
+		stale := b.relisted != m.relisted.Load()
+		if try == ledger.CollectTries || stale && try > 1 && b.count > ledger.SmallBuffer {
+			break
+		}
+		if stale {
+			m.renew(false)
+		}
+		at, stable = m.versions()
+	}
+	m.tally.Add(fallbacks, 1)
+	if fault.On == "sharded/copied-shard-by-shard" {
+		b := m.backlog.Load()
+		if b.relisted != m.relisted.Load() {
+			b = m.renew(false)
+		}
+		at, _ = m.versions()
+		n, _ := m.read(c, b, buffer, at)
+		return buffer[:n]
+	} else {
+		m.lock()
+		defer m.unlock()
+		b := m.backlog.Load()
+		if b.relisted != m.relisted.Load() {
+			b = m.renew(true)
+		}
+		at, _ = m.versions()
+		n, _ := m.read(c, b, buffer, at)
+		return buffer[:n]
+	}
+}
+
+func (m *Manager) read(c *cut, b *backlog, buffer []window, at uint64) (n int, ok bool) {
+	high := m.bound()
+	aborted := core.Xid(m.aborted.Load())
+	if fault.On == "sharded/stale-backlog" && (false) ||
+		fault.On != "sharded/stale-backlog" && (b.relisted != m.relisted.Load()) {
+		return 0, false
+	}
+	shards, young := m.shards, high
+	var sum, classes uint64
+	for k := range shards {
+		s := &shards[k]
+		if fault.On == "sharded/version-before-window" {
+			sum += s.version.Load()
+			w := s.window()
+			active := uint64(w.base-high) >> 63
+			buffer[n] = w
+			n, young, classes = n+int(active), min(young, w.base), classes|active<<(k&63)
+		} else {
+			w := s.window()
+			sum += s.version.Load()
+			if fault.On == "sharded/unlisted-is-finished" {
+				if w.done == 0 {
+					continue
+				}
+			}
+			active := uint64(w.base-high) >> 63
+			buffer[n] = w
+			n, young, classes = n+int(active), min(young, w.base), classes|active<<(k&63)
 		}
 	}
-	if self >= high || !m.shard(self).fates.Read().open(self) {
-		self = core.None
+	c.m, c.backlog, c.at, c.classes = m, b, at, classes
+	c.low, c.young, c.high, c.aborted = min(young, b.low, aborted), young, high, aborted
+	if fault.On == "sharded/single-collect" {
+		return n, sum == at || true
+	} else {
+		return n, sum == at
 	}
-	at, sum := m.tick(), m.versions()
-	c := m.cuts.Write()
-	quiet := sum == c.quiet
-	c.quiet = sum
-	c.taken++
-	if !quiet && m.recent.Load() != nil {
-		m.recent.Store(nil)
+}
+
+func (m *Manager) withoutView(snap *core.Snapshot, c *cut, windows []window, self core.Xid) bool {
+	active := c.backlog.count
+	for _, w := range windows {
+		if w.done != 0 || c.aborted < c.young {
+			return false
+		}
+		active += int((c.high-1-w.base)>>(m.shift&63)) + 1
 	}
-	var v core.View
-	switch active := core.Xid(listed) + implied; {
-	case quiet:
-		copied := m.view(low, high, at, sum, listed)
-		m.recent.Store(copied)
-		v = copied
-	case active == high-low:
-		v = (*solid)(m)
-	case active == 0:
-		v = (*idle)(m)
+	switch core.Xid(active) {
+	case c.high - c.low:
+		if self < c.low || self >= c.high {
+			self = core.None
+		}
+		core.SetSnapshot(snap, (*solid)(m), self, c.low, c.high, c.at)
+	case 0:
+		core.SetSnapshot(snap, (*idle)(m), core.None, c.low, c.high, c.at)
 	default:
-		v = m.view(low, high, at, sum, listed)
+		return false
 	}
-	if _, ok := v.(*view); ok {
-		c.copied++
-		c.listed += uint64(listed)
-	}
-	core.SetSnapshot(snap, v, self, low, high, at)
+	return true
+}
+
+type cut struct {
+	m       *Manager
+	backlog *backlog
+	at      uint64
+	classes uint64
+	low     core.Xid
+	aborted core.Xid
+	young   core.Xid
+	high    core.Xid
 }
 
 type view struct {
-	m         *Manager
-	at        uint64
-	sum       uint64
-	low, high core.Xid
-	listed    []core.Xid
-	parts     []part
+	cut
+	windows []window
 }
 
-type part struct {
-	frontier core.Xid
-	end      int
-	aborted  struct{ low, high core.Xid }
-}
-
-const inlineParts = 4
-
-func (m *Manager) view(low, high core.Xid, at, sum uint64, listed int) *view {
-	var v *view
-	if listed <= ledger.InlineXids && len(m.shards) <= inlineParts {
-		one := new(struct {
-			view
-			listed [ledger.InlineXids]core.Xid
-			parts  [inlineParts]part
-		})
-		v = &one.view
-		v.listed, v.parts = one.listed[:0], one.parts[:len(m.shards)]
-	} else {
-		v = &view{listed: make([]core.Xid, 0, listed), parts: make([]part, len(m.shards))}
+func newView(c *cut, windows []window) *view {
+	if len(windows) > 2 {
+		v := &view{*c, make([]window, len(windows))}
+		copy(v.windows, windows)
+		return v
 	}
-	v.m, v.at, v.sum, v.low, v.high = m, at, sum, low, high
-	for k := range m.shards {
-		if fault.On == "sharded/copied-shard-by-shard" {
-			m.unlock()
-			m.lock()
-		}
-		f := m.shards[k].fates.Read()
-		v.listed = f.active.AppendTo(v.listed)
-		p := &v.parts[k]
-		p.frontier, p.end = f.frontier, len(v.listed)
-		p.aborted.low, p.aborted.high = f.aborts.Bounds()
+	one := new(struct {
+		view
+		inline [2]window
+	})
+	for i, w := range windows {
+		one.inline[i] = w
 	}
-	return v
+	one.cut, one.windows = *c, one.inline[:len(windows)]
+	return &one.view
 }
 
-func (v *view) list(k int) []core.Xid {
-	start := 0
-	if k > 0 {
-		start = v.parts[k-1].end
+func (v *view) owner(self, high core.Xid) core.Xid {
+	if self != core.None && self < high && v.next(self) == self {
+		return self
 	}
-	return v.listed[start:v.parts[k].end]
+	return core.None
 }
 
-func (v *view) open(x core.Xid) bool {
+func (v *view) window(k int) *window {
+	bit := uint64(1) << (k & 63)
+	if v.classes&bit == 0 {
+		return nil
+	}
+	if v.m.shift <= 6 {
+		return &v.windows[bits.OnesCount64(v.classes&(bit-1))]
+	}
+	if i, ok := sort.Find(len(v.windows), func(i int) int { return k - v.m.class(v.windows[i].base) }); ok {
+		return &v.windows[i]
+	}
+	return nil
+}
+
+func (v *view) next(x core.Xid) core.Xid {
 	k := v.m.class(x)
-	if x >= v.parts[k].frontier {
-		return true
+	if x <= v.backlog.high && v.backlog.count > 0 {
+		list := v.backlog.lists[k]
+		if i, _ := ledger.Find(list, x); i < len(list) {
+			return list[i]
+		}
 	}
-	_, ok := ledger.Find(v.list(k), x)
-	return ok
+	if w := v.window(k); w != nil {
+		return w.next(x, v.m.shift)
+	}
+	return max(x, v.m.after(k, v.high))
 }
 
 func (v *view) Lookup(x core.Xid, at uint64) (bool, error) {
-	k := int(x) & (len(v.parts) - 1)
-	p := &v.parts[k]
-	if x >= p.frontier {
-		return false, nil
+	m := v.m
+	k := m.class(x)
+	if x >= v.young {
+		if x >= v.high || m.shift > 6 && v.next(x) == x {
+			return false, nil
+		}
+		if bit := uint64(1) << (k & 63); m.shift <= 6 && v.classes&bit != 0 {
+			if w := v.windows[bits.OnesCount64(v.classes&(bit-1))]; x >= w.base && !w.finished(x, m.shift) {
+				return false, nil
+			}
+		}
 	}
-	if _, listed := ledger.Find(v.list(k), x); listed {
-		return false, nil
+	if b := v.backlog; x <= b.high && x >= b.low {
+		if _, listed := ledger.Find(b.lists[k], x); listed {
+			return false, nil
+		}
 	}
-	if x < p.aborted.low || x > p.aborted.high {
+	if x < v.aborted {
 		return true, nil
 	}
 	if fault.On == "sharded/index-always-trusted" {
-		if committed, _ := v.m.indexes[k].Committed(x, at); true {
+		if committed, _ := m.indexes[k].Committed(x, at); true {
 			return committed, nil
 		}
 	} else {
-		if committed, known := v.m.indexes[k].Committed(x, at); known {
+		if committed, known := m.indexes[k].Committed(x, at); known {
 			return committed, nil
 		}
 	}
-	return v.m.committed(x, at)
+	return m.committed(x, at)
 }
 
 func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) {
@@ -1104,11 +1890,12 @@ func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) {
 }
 
 func (v *view) InProgress(_, high core.Xid, _ uint64) (core.XidSet, error) {
-	set := append(core.XidSet(nil), v.listed...)
-	for k := range v.parts {
-		for x := v.parts[k].frontier; x < high; x += v.m.stride() {
-			set = append(set, x)
-		}
+	set := core.XidSet(slices.Concat(v.backlog.lists...))
+	for _, w := range v.windows {
+		set = w.appendActive(set, v.high, v.m.shift)
+	}
+	for x := v.high; x < high; x++ {
+		set = append(set, x)
 	}
 	slices.Sort(set)
 	return set, nil
@@ -1164,12 +1951,11 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	s := m.shard(x)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	f := s.fates.Read()
-	gone, err := f.aborts.RolledBack(x, at)
-	if err != nil && f.open(x) {
+	gone, err := s.fates.Read().aborts.RolledBack(x, at)
+	if err != nil && m.status(s, x) == core.Active {
 		return false, nil
 	}
 	return gone, err
 }
 
-const Edits = 0x462d0cb030ac0365
+const Edits = 0x576afade28ae2f7d

@@ -1,0 +1,62 @@
+package sharded
+
+import "xidlab/core"
+
+// A backlog is an immutable copy of the shards' lists, which have the long transactions. Snapshots share it.
+//
+// The lists were read one after the other, so they need not belong to one instant. But they are all current at any
+// moment at which no shard is changing and Manager.relisted equals the backlog's field (I5).
+type backlog struct {
+	relisted  uint64       // Manager.relisted before the lists were read
+	count     int          // of the Xids
+	low, high core.Xid     // the smallest and the largest Xid, or noXid and None
+	lists     [][]core.Xid // by class, each ascending; nil if all are empty
+}
+
+// emptyList is the copy of every empty list.
+var emptyList []core.Xid
+
+// renew publishes a new backlog. It copies only the lists that have changed, and locks one shard at a time for that,
+// unless the caller has locked them all.
+func (m *Manager) renew(locked bool) *backlog {
+	b := &backlog{relisted: m.relisted.Load(), low: noXid} // I5: before the lists
+	for k := range m.shards {
+		s := &m.shards[k]
+		copied := s.copied.Load()
+		if copied == nil && locked {
+			copied = m.copyList(s)
+		} else if copied == nil {
+			s.mu.Lock()
+			copied = m.copyList(s)
+			s.mu.Unlock()
+		}
+		if list := *copied; len(list) > 0 {
+			if b.lists == nil {
+				b.lists = make([][]core.Xid, len(m.shards))
+			}
+			b.lists[k], b.count = list, b.count+len(list)
+			b.low, b.high = min(b.low, list[0]), max(b.high, list[len(list)-1])
+		}
+	}
+	m.backlog.Store(b) // it may replace a newer one, which costs only another renewal
+	if m.recent.Load() != nil {
+		m.recent.Store(nil) // it is stale, and may keep the lists of a burst alive
+	}
+	return b
+}
+
+// copyList needs the lock of s.
+func (m *Manager) copyList(s *shard) *[]core.Xid {
+	copied := s.copied.Load()
+	if copied != nil { // another snapshot was faster
+		return copied
+	}
+	copied = &emptyList
+	if listed := &s.fates.Read().listed; listed.Len() > 0 {
+		copied = new(listed.AppendTo(nil))
+		m.tally.Add(copies, 1)
+		m.tally.Add(copiedXids, uint64(listed.Len()))
+	}
+	s.copied.Store(copied)
+	return copied
+}

@@ -1,0 +1,46 @@
+package sharded
+
+import (
+	"xidlab/core"
+	"xidlab/internal/ledger"
+)
+
+// A cache has the latest view of a session, and the memory for its next views. One allocation serves many snapshots.
+// A view is never written again, because its snapshot stays valid after Release.
+type cache struct {
+	last    *view // or nil
+	views   []view
+	windows []window
+}
+
+// snapshot is [Manager.Snapshot] for the owner of c.
+func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) {
+	high := m.bound() // before the versions: a reused view takes effect here
+	at, stable := m.versions()
+	v := c.last
+	if v == nil || v.at != at { // I4
+		if len(c.windows) < len(m.shards) {
+			c.windows = make([]window, ledger.SlabViews/2*len(m.shards))
+		}
+		var draft cut
+		windows := m.collect(&draft, c.windows, at, stable)
+		if m.withoutView(snap, &draft, windows, self) {
+			return
+		}
+		v, high = c.keep(&draft, windows), draft.high
+	}
+	core.SetSnapshot(snap, v, v.owner(self, high), v.low, high, v.at)
+}
+
+// keep returns a view of draft and of windows, which are the first ones of c.
+func (c *cache) keep(draft *cut, windows []window) *view {
+	if draft.backlog.count > ledger.SmallBuffer { // an idle session must not keep the lists of a burst alive
+		return newView(draft, windows)
+	}
+	if len(c.views) == 0 {
+		c.views = make([]view, ledger.SlabViews)
+	}
+	c.last, c.views, c.windows = &c.views[0], c.views[1:], c.windows[len(windows):]
+	c.last.cut, c.last.windows = *draft, windows
+	return c.last
+}

@@ -1,0 +1,149 @@
+//go:build !sim && !invariants && !race
+
+// These tests hold for the shipped sizes.
+
+package sharded
+
+import (
+	"runtime"
+	"testing"
+	"unsafe"
+	"weak"
+
+	"xidlab/core"
+)
+
+// TestShardsAreApart: a shard's fields share one cache line, and no two shards share a pair of lines.
+func TestShardsAreApart(t *testing.T) {
+	for n := 1; n <= 1024; n *= 2 {
+		shards, previous := NewShards(n).shards, uintptr(0)
+		for k := range shards {
+			first := uintptr(unsafe.Pointer(&shards[k]))
+			last := uintptr(unsafe.Pointer(&shards[k].fates)) + unsafe.Sizeof(shards[k].fates) - 1
+			if first/64 != last/64 || first/line == previous/line {
+				t.Fatalf("shard %d of %d is at %#x to %#x, and the one before ends at %#x", k, n, first, last, previous)
+			}
+			previous = last
+		}
+	}
+}
+
+func guardedTransaction(s core.Session) {
+	_, err := s.Begin()
+	must(err)
+	_, err = s.Retain()
+	must(err)
+	must(s.Commit())
+	must(s.Release())
+}
+
+// withLongTransactions returns a manager with n open transactions that have left the windows.
+func withLongTransactions(shards, n int) (m *Manager, long []core.Xid) {
+	m = NewShards(shards)
+	for range n {
+		long = append(long, m.Begin())
+	}
+	for range 128 * shards {
+		m.AllocateCommitted()
+	}
+	m.Snapshot(core.None)
+	return m, long
+}
+
+// TestOnlyChangedListsAreCopied: short transactions copy no list, and the end of a long one costs a copy of its shard.
+func TestOnlyChangedListsAreCopied(t *testing.T) {
+	m, long := withLongTransactions(8, 4096)
+	s, before := m.Open(), m.tally.Sum(copiedXids)
+	for range 1000 {
+		older := m.Begin() // it commits out of order, but within the window
+		for range 100 {
+			guardedTransaction(s)
+		}
+		must(m.Commit(older))
+	}
+	if n := m.tally.Sum(copiedXids) - before; n != 0 {
+		t.Errorf("short transactions have copied %d xids, want none", n)
+	}
+	must(m.Commit(long[100]))
+	guardedTransaction(s)
+	m.Snapshot(core.None)
+	if n, locked := m.tally.Sum(copiedXids)-before, m.tally.Sum(fallbacks); n != 4096/8-1 || locked != 0 {
+		t.Errorf("one commit has caused a copy of %d xids and %d fallbacks, want %d and none", n, locked, 4096/8-1)
+	}
+}
+
+// TestSessionAllocations: a session allocates its views in slabs, and none while nothing finishes.
+func TestSessionAllocations(t *testing.T) {
+	for _, shards := range []int{2, 16, 64} {
+		m, _ := withLongTransactions(shards, 10)
+		s := m.Open()
+		allocations := func(op func()) float64 {
+			return testing.AllocsPerRun(10, func() {
+				for range 160 {
+					op()
+				}
+			})
+		}
+		if n := allocations(func() { guardedTransaction(s) }); n > 160/8 {
+			t.Errorf("%d shards: 160 transactions allocate %v times, want at most %d", shards, n, 160/8)
+		}
+		read := func() {
+			_, err := s.Retain()
+			must(err)
+			must(s.Release())
+		}
+		if n := allocations(read); n != 0 {
+			t.Errorf("%d shards: 160 guards without a commit allocate %v times, want none", shards, n)
+		}
+	}
+}
+
+// TestBurstIsFreed: neither an idle session nor the shared view keeps the lists of a burst alive.
+func TestBurstIsFreed(t *testing.T) {
+	m, long := withLongTransactions(2, 5000)
+	idle := m.Open()
+	guardedTransaction(idle)
+	m.Snapshot(core.None)
+	m.Snapshot(core.None)
+	lists := weak.Make(m.backlog.Load())
+	for _, x := range long {
+		must(m.Commit(x))
+	}
+	m.Snapshot(core.None)
+	if runtime.GC(); lists.Value() != nil {
+		t.Error("the copy of 5000 finished transactions is still in memory")
+	}
+	runtime.KeepAlive(idle)
+}
+
+// TestSessionsAreFreed: a closed session leaves the manager at once, and an idle one at the next horizon.
+func TestSessionsAreFreed(t *testing.T) {
+	m := NewShards(2)
+	var sessions []weak.Pointer[session]
+	live := func() (n int) {
+		runtime.GC()
+		for _, s := range sessions {
+			if s.Value() != nil {
+				n++
+			}
+		}
+		return n
+	}
+	var open []core.Session
+	for range 100 {
+		s := m.Open()
+		guardedTransaction(s)
+		open, sessions = append(open, s), append(sessions, weak.Make(s.(*session)))
+	}
+	for i := range 60 {
+		open[i*7%100].Close()
+	}
+	clear(open)
+	if n := live(); n != 40 {
+		t.Errorf("%d sessions are in memory, want the 40 open ones", n)
+	}
+	if m.OldestRequired(); live() != 0 {
+		t.Error("a horizon has left idle sessions in the lists")
+	}
+	runtime.KeepAlive(m)
+}

@@ -1,0 +1,151 @@
+package sharded
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"xidlab/core"
+	"xidlab/core/spec"
+	"xidlab/internal/test/testsize"
+)
+
+// TestModel compares the manager with the specification. Unlike the programs of the conformance suite, these keep enough
+// transactions open to slide windows of the shipped size, and they use more than 64 shards.
+//
+//ci:skip race -- It runs one goroutine.
+func TestModel(t *testing.T) {
+	for _, shards := range []int{1, 2, 8, 128} {
+		for seed := range uint64(testsize.Pick(3, 60)) {
+			p := &program{rng: rand.New(rand.NewPCG(seed, 0)), got: NewShards(shards), want: spec.New()}
+			for range 4 {
+				p.sessions = append(p.sessions, pair[core.Session]{p.got.Open(), core.Open(p.want)})
+			}
+			for step := range 500 {
+				if err := errors.Join(p.step(), p.compare()); err != nil {
+					t.Fatalf("%d shards, seed %d, step %d: %v", shards, seed, step, err)
+				}
+			}
+		}
+	}
+}
+
+// A pair is one thing in both managers.
+type pair[T any] struct{ got, want T }
+
+type program struct {
+	rng       *rand.Rand
+	got       *Manager
+	want      *spec.Manager
+	sessions  []pair[core.Session]
+	open      []core.Xid
+	snapshots []pair[core.Snapshot]
+	pruned    int // so many snapshots were taken before a prune could last have run
+}
+
+func same[T comparable](what string, got, want T) error {
+	if got != want {
+		return fmt.Errorf("%s is %v, want %v", what, got, want)
+	}
+	return nil
+}
+
+// xid returns an open Xid, or any recent one.
+func (p *program) xid() core.Xid {
+	if len(p.open) > 0 && p.rng.IntN(3) > 0 {
+		return p.open[p.rng.IntN(len(p.open))]
+	}
+	next := p.want.PeekNext()
+	return next - core.Xid(p.rng.Uint64N(uint64(min(next, 300))))
+}
+
+func (p *program) step() error {
+	x, s := p.xid(), p.sessions[p.rng.IntN(len(p.sessions))]
+	switch p.rng.IntN(16) {
+	case 0, 1:
+		for range 1 + p.rng.IntN(1<<p.rng.IntN(7)) {
+			p.open = append(p.open, p.got.Begin())
+			p.want.Begin()
+		}
+	case 2:
+		for range p.rng.IntN(100) {
+			p.got.AllocateCommitted()
+			p.want.AllocateCommitted()
+		}
+	case 3, 4, 5:
+		p.open = slices.DeleteFunc(p.open, func(y core.Xid) bool { return y == x })
+		return same("the success of Commit", p.got.Commit(x) == nil, p.want.Commit(x) == nil)
+	case 6:
+		return same("the success of Rollback", p.got.Rollback(x) == nil, p.want.Rollback(x) == nil)
+	case 7:
+		xs := []core.Xid{x, p.xid(), p.xid()}
+		return same("the success of CommitGroup", p.got.CommitGroup(xs...) == nil, p.want.CommitGroup(xs...) == nil)
+	case 8:
+		for range 1 + p.rng.IntN(3) { // the third is shared
+			p.snapshots = append(p.snapshots, pair[core.Snapshot]{p.got.Snapshot(x), p.want.Snapshot(x)})
+		}
+	case 9, 10:
+		got, err := s.got.Retain()
+		want, wantErr := s.want.Retain()
+		if err == nil {
+			p.snapshots = append(p.snapshots, pair[core.Snapshot]{got, want})
+		}
+		return same("the error of Retain", err, wantErr)
+	case 11, 12:
+		p.pruned = len(p.snapshots)
+		return same("the error of Release", s.got.Release(), s.want.Release())
+	case 13:
+		got, _ := p.got.OldestRequired()
+		want, _ := p.want.OldestRequired()
+		return same("the horizon", got, want)
+	case 14:
+		p.pruned = len(p.snapshots)
+		return same("the result of PruneAborted", p.got.PruneAborted(x), p.want.PruneAborted(x))
+	default:
+		if p.rng.IntN(3) == 0 { // the oldest ones finish, so that the guards decide the horizon
+			for _, y := range p.open {
+				_, _ = p.got.Commit(y), p.want.Commit(y) // some have finished already
+			}
+			p.open = nil
+		} else if p.rng.IntN(4) == 0 {
+			y := p.want.PeekNext() + core.Xid(p.rng.IntN(200))
+			return errors.Join(p.got.ObserveCommitted(y), p.want.ObserveCommitted(y))
+		}
+	}
+	return nil
+}
+
+// compare asks both managers, and one snapshot of any age, the same questions.
+func (p *program) compare() error {
+	x := p.xid()
+	got, _ := p.got.OldestActive()
+	want, _ := p.want.OldestActive()
+	err := errors.Join(same("OldestActive", got, want), same("a status", p.got.Status(x), p.want.Status(x)))
+	if err != nil || len(p.snapshots) == 0 {
+		return err
+	}
+	i := len(p.snapshots) - 1 - p.rng.IntN(min(len(p.snapshots), 1<<p.rng.IntN(8)))
+	s := p.snapshots[i]
+	set, err := s.got.InProgress()
+	if wantSet, _ := s.want.InProgress(); err != nil || !slices.Equal(set, wantSet) {
+		return fmt.Errorf("snapshot %d has %v in progress (%v), want %v", i, set, err, wantSet)
+	}
+	rows, batch := make([]core.Version, 256), make([]bool, 256)
+	for k := range rows {
+		rows[k].Xmin = p.xid()
+	}
+	batchErr := core.VisibleBatch(s.got, rows, batch)
+	for k, row := range rows {
+		one, err := s.got.Lookup(row.Xmin)
+		if i < p.pruned && errors.Is(err, core.ErrTooOld) {
+			return nil
+		}
+		if want, _ := s.want.Lookup(row.Xmin); err != nil || one != want || batch[k] != want {
+			return fmt.Errorf("snapshot %d includes %d: %v (%v), in a batch: %v (%v), want %v",
+				i, row.Xmin, one, err, batch[k], batchErr, want)
+		}
+	}
+	return nil
+}
