@@ -13,8 +13,8 @@ type cache struct {
 	windows []window
 }
 
-// snapshot is [Manager.Snapshot] for the owner of c.
-func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) {
+// snapshot is [Manager.Snapshot] for the owner of c. It also returns what the snapshot hides.
+func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden {
 	high := m.bound() // before the versions: a reused view takes effect here
 	at, stable := m.versions()
 	v := c.last
@@ -25,11 +25,12 @@ func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) {
 		var draft cut
 		windows := m.collect(&draft, c.windows, at, stable)
 		if m.withoutView(snap, &draft, windows, self) {
-			return
+			return hidden{at: draft.at, rest: min(draft.young, draft.backlog.low)}
 		}
 		v, high = c.keep(&draft, windows), draft.high
 	}
 	core.SetSnapshot(snap, v, v.owner(self, high), v.low, high, v.at)
+	return hidden{v.at, high, v}
 }
 
 // keep returns a view of draft and of windows, which are the first ones of c.

@@ -143,8 +143,13 @@ func (g *guard) set(result *core.Guard) { core.SetGuard(result, g, g.State.token
 
 // Release implements [core.Holder]. It takes O(1) under the lock of one guard shard, unless a prune waits for g.
 func (g *guard) Release(token uint64) bool {
+	g.State.home.mu.Lock()
+	return g.endAndUnlock(token)
+}
+
+// endAndUnlock is Release for a caller that has locked the guard's shard.
+func (g *guard) endAndUnlock(token uint64) bool {
 	m, home, entry := g.State.m, g.State.home, (*ledger.Guard[record])(g)
-	home.mu.Lock()
 	r := home.records.Write()
 	if token != g.State.token {
 		home.mu.Unlock()

@@ -80,23 +80,18 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 	}
 	s.guarded = true
 	if s.state.Load() == listed {
-		s.take(&snap)
+		*s.hidden.Write() = s.cache.snapshot(s.m, &snap, s.xid)
 		if s.state.CompareAndSwap(listed, guarding) { // I8: it fails after a visit
 			return snap, nil
 		}
 	}
 	s.home = s.m.enter()
-	s.take(&snap) // I8: under the lock
+	*s.hidden.Write() = s.cache.snapshot(s.m, &snap, s.xid) // I8: under the lock
 	r := s.home.records.Write()
 	s.seat.Write().position, r.sessions = len(r.sessions), append(r.sessions, s)
 	s.state.Store(guarding)
 	s.home.mu.Unlock()
 	return snap, nil
-}
-
-func (s *session) take(snap *core.Snapshot) {
-	s.cache.snapshot(s.m, snap, s.xid)
-	*s.hidden.Write() = s.m.hiddenFrom(snap)
 }
 
 // Release implements [core.Session]. It takes no lock unless a horizon or a prune has seen the guard.
@@ -108,10 +103,8 @@ func (s *session) Release() error {
 	if !s.state.CompareAndSwap(guarding, listed) {
 		s.home.mu.Lock() // the visit that has unlisted the session may not be over
 		g := s.seat.Read().adopted
-		token := g.State.token
 		s.seat.Write().adopted = nil
-		s.home.mu.Unlock()
-		g.Release(token)
+		g.endAndUnlock(g.State.token)
 	}
 	s.hidden.Write().view = nil
 	return nil

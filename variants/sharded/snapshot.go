@@ -105,19 +105,27 @@ func (m *Manager) read(c *cut, b *backlog, buffer []window, at uint64) (n int, o
 	if b.relisted != m.relisted.Load() { // I5
 		return 0, false
 	}
-	shards, young := m.shards, high
-	var sum, classes uint64
-	for k := range shards { // no branch depends on the data, because it would often be mispredicted
-		s := &shards[k]
-		w := s.window()
-		sum += s.version.Load() // I4: after the window
-		active := uint64(w.base-high) >> 63
-		buffer[n] = w
-		n, young, classes = n+int(active), min(young, w.base), classes|active<<(k&63)
-	}
+	n, sum, classes, young := readWindows(m.shards, buffer, high)
 	c.m, c.backlog, c.at, c.classes = m, b, at, classes
 	c.low, c.young, c.high, c.aborted = min(young, b.low, aborted), young, high, aborted
 	return n, sum == at
+}
+
+// readWindows puts the windows with an active Xid below high into buffer. No branch depends on the data, because it
+// would often be mispredicted. As a function of its own, the loop keeps its variables in registers.
+//
+//go:noinline
+func readWindows(shards []shard, buffer []window, high core.Xid) (n int, sum, classes uint64, young core.Xid) {
+	young = high
+	for k := range shards {
+		s := &shards[k]
+		w := s.window()
+		sum += s.version.Load() // I4: after the window
+		below := uint64(w.base-high) & (1 << 63)
+		buffer[n] = w
+		n, young, classes = n+int(below>>63), min(young, w.base), classes>>1|below
+	}
+	return n, sum, classes >> (-len(shards) & 63), young
 }
 
 // withoutView makes a snapshot that needs no memory, and reports whether that is possible. It is if no Xid is active, or

@@ -14,7 +14,7 @@ type cut struct {
 	m       *Manager
 	backlog *backlog
 	at      uint64
-	classes uint64   // bit k%64 is set for each class k whose window has an active Xid
+	classes uint64   // bit k is set if the window of class k has an active Xid; unused with over 64 shards
 	low     core.Xid // everything below had committed
 	aborted core.Xid // nothing below had aborted
 	young   core.Xid // the smallest base of a window, or high
@@ -55,15 +55,12 @@ func (v *view) owner(self, high core.Xid) core.Xid {
 
 // window returns the window of class k, or nil.
 func (v *view) window(k int) *window {
-	bit := uint64(1) << (k & 63)
-	if v.classes&bit == 0 {
-		return nil
-	}
-	if v.m.shift <= 6 {
+	if v.m.shift > 6 {
+		if i, ok := sort.Find(len(v.windows), func(i int) int { return k - v.m.class(v.windows[i].base) }); ok {
+			return &v.windows[i]
+		}
+	} else if bit := uint64(1) << (k & 63); v.classes&bit != 0 {
 		return &v.windows[bits.OnesCount64(v.classes&(bit-1))]
-	}
-	if i, ok := sort.Find(len(v.windows), func(i int) int { return k - v.m.class(v.windows[i].base) }); ok {
-		return &v.windows[i]
 	}
 	return nil
 }

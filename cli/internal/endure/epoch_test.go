@@ -1,6 +1,7 @@
 package endure
 
 import (
+	"cmp"
 	"flag"
 	"runtime"
 	"slices"
@@ -59,11 +60,15 @@ func restricted(m core.Manager, mix string) core.Manager {
 const cpus = 2 // the limits depend on the goroutines for each CPU
 
 // TestEpochIsSteady uses the limits of xbench run. The mixes of plain calls have a stricter limit on the heap.
-func TestEpochIsSteady(t *testing.T) {
+func TestEpochIsSteady(t *testing.T) { testSteady(t, "epoch") }
+
+func TestShardedIsSteady(t *testing.T) { testSteady(t, "sharded") }
+
+func testSteady(t *testing.T, family string) {
 	inRealTime(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cpus))
 	for _, v := range variants.All {
-		if !strings.HasPrefix(v.Name, "epoch") {
+		if cmp.Or(v.Family, v.Name) != family {
 			continue
 		}
 		for _, mix := range []string{"sessions", "commits", "guards", "rollbacks", "both", "crowd"} {

@@ -113,7 +113,7 @@ type cache struct {
 	windows []window
 }
 
-func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) {
+func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden {
 	high := m.bound()
 	at, stable := m.versions()
 	v := c.last
@@ -128,11 +128,12 @@ func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) {
 		var draft cut
 		windows := m.collect(&draft, c.windows, at, stable)
 		if m.withoutView(snap, &draft, windows, self) {
-			return
+			return hidden{at: draft.at, rest: min(draft.young, draft.backlog.low)}
 		}
 		v, high = c.keep(&draft, windows), draft.high
 	}
 	core.SetSnapshot(snap, v, v.owner(self, high), v.low, high, v.at)
+	return hidden{v.at, high, v}
 }
 
 func (c *cache) keep(draft *cut, windows []window) *view {
@@ -1128,8 +1129,12 @@ func (g *guard) set(result *core.Guard) {
 }
 
 func (g *guard) Release(token uint64) bool {
+	g.State.home.mu.Lock()
+	return g.endAndUnlock(token)
+}
+
+func (g *guard) endAndUnlock(token uint64) bool {
 	m, home, entry := g.State.m, g.State.home, (*ledger.Guard[record])(g)
-	home.mu.Lock()
 	r := home.records.Write()
 	if fault.On == "sharded/stale-release" && (r.live.Oldest() == nil) ||
 		fault.On != "sharded/stale-release" && (token != g.State.token) {
@@ -1333,7 +1338,7 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 	}
 	s.guarded = true
 	if s.state.Load() == listed {
-		s.take(&snap)
+		*s.hidden.Write() = s.cache.snapshot(s.m, &snap, s.xid)
 		if fault.On == "sharded/session-ignores-visit" {
 			if s.state.Store(guarding); true {
 				return snap, nil
@@ -1345,17 +1350,12 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 		}
 	}
 	s.home = s.m.enter()
-	s.take(&snap)
+	*s.hidden.Write() = s.cache.snapshot(s.m, &snap, s.xid)
 	r := s.home.records.Write()
 	s.seat.Write().position, r.sessions = len(r.sessions), append(r.sessions, s)
 	s.state.Store(guarding)
 	s.home.mu.Unlock()
 	return snap, nil
-}
-
-func (s *session) take(snap *core.Snapshot) {
-	s.cache.snapshot(s.m, snap, s.xid)
-	*s.hidden.Write() = s.m.hiddenFrom(snap)
 }
 
 func (s *session) Release() error {
@@ -1366,16 +1366,14 @@ func (s *session) Release() error {
 	if !s.state.CompareAndSwap(guarding, listed) {
 		if fault.On == "sharded/session-release-early" {
 			g := s.seat.Read().adopted
-			token := g.State.token
+			s.home.mu.Lock()
 			s.seat.Write().adopted = nil
-			g.Release(token)
+			g.endAndUnlock(g.State.token)
 		} else {
 			s.home.mu.Lock()
 			g := s.seat.Read().adopted
-			token := g.State.token
 			s.seat.Write().adopted = nil
-			s.home.mu.Unlock()
-			g.Release(token)
+			g.endAndUnlock(g.State.token)
 		}
 	}
 	s.hidden.Write().view = nil
@@ -1730,29 +1728,7 @@ func (m *Manager) read(c *cut, b *backlog, buffer []window, at uint64) (n int, o
 		fault.On != "sharded/stale-backlog" && (b.relisted != m.relisted.Load()) {
 		return 0, false
 	}
-	shards, young := m.shards, high
-	var sum, classes uint64
-	for k := range shards {
-		s := &shards[k]
-		if fault.On == "sharded/version-before-window" {
-			sum += s.version.Load()
-			w := s.window()
-			active := uint64(w.base-high) >> 63
-			buffer[n] = w
-			n, young, classes = n+int(active), min(young, w.base), classes|active<<(k&63)
-		} else {
-			w := s.window()
-			sum += s.version.Load()
-			if fault.On == "sharded/unlisted-is-finished" {
-				if w.done == 0 {
-					continue
-				}
-			}
-			active := uint64(w.base-high) >> 63
-			buffer[n] = w
-			n, young, classes = n+int(active), min(young, w.base), classes|active<<(k&63)
-		}
-	}
+	n, sum, classes, young := readWindows(m.shards, buffer, high)
 	c.m, c.backlog, c.at, c.classes = m, b, at, classes
 	c.low, c.young, c.high, c.aborted = min(young, b.low, aborted), young, high, aborted
 	if fault.On == "sharded/single-collect" {
@@ -1760,6 +1736,32 @@ func (m *Manager) read(c *cut, b *backlog, buffer []window, at uint64) (n int, o
 	} else {
 		return n, sum == at
 	}
+}
+
+func readWindows(shards []shard, buffer []window, high core.Xid) (n int, sum, classes uint64, young core.Xid) {
+	young = high
+	for k := range shards {
+		s := &shards[k]
+		if fault.On == "sharded/version-before-window" {
+			sum += s.version.Load()
+			w := s.window()
+			below := uint64(w.base-high) & (1 << 63)
+			buffer[n] = w
+			n, young, classes = n+int(below>>63), min(young, w.base), classes>>1|below
+		} else {
+			w := s.window()
+			sum += s.version.Load()
+			if fault.On == "sharded/unlisted-is-finished" {
+				if w.done == 0 {
+					w.base = max(w.base, high)
+				}
+			}
+			below := uint64(w.base-high) & (1 << 63)
+			buffer[n] = w
+			n, young, classes = n+int(below>>63), min(young, w.base), classes>>1|below
+		}
+	}
+	return n, sum, classes >> (-len(shards) & 63), young
 }
 
 func (m *Manager) withoutView(snap *core.Snapshot, c *cut, windows []window, self core.Xid) bool {
@@ -1825,15 +1827,12 @@ func (v *view) owner(self, high core.Xid) core.Xid {
 }
 
 func (v *view) window(k int) *window {
-	bit := uint64(1) << (k & 63)
-	if v.classes&bit == 0 {
-		return nil
-	}
-	if v.m.shift <= 6 {
+	if v.m.shift > 6 {
+		if i, ok := sort.Find(len(v.windows), func(i int) int { return k - v.m.class(v.windows[i].base) }); ok {
+			return &v.windows[i]
+		}
+	} else if bit := uint64(1) << (k & 63); v.classes&bit != 0 {
 		return &v.windows[bits.OnesCount64(v.classes&(bit-1))]
-	}
-	if i, ok := sort.Find(len(v.windows), func(i int) int { return k - v.m.class(v.windows[i].base) }); ok {
-		return &v.windows[i]
 	}
 	return nil
 }
@@ -1958,4 +1957,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0x576afade28ae2f7d
+const Edits = 0x959b700183b9e51d
