@@ -10,14 +10,7 @@ import (
 // Commit. It retries if another caller guessed the xid and finished it first.
 func (m *Manager) AllocateCommitted() core.Xid {
 	for {
-		x := m.Begin()
-		s := m.shard(x)
-		s.mu.Lock()
-		s.advance()
-		ok := !s.fates.Read().isRegistered(x) && m.take(s, x, x+1)
-		s.advance()
-		s.mu.Unlock()
-		if ok {
+		if x := m.Begin(); m.commitOne(x, x+1) == nil {
 			return x
 		}
 	}

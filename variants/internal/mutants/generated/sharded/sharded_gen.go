@@ -187,15 +187,8 @@ func (m *Manager) Counters() []core.Counter {
 
 func (m *Manager) AllocateCommitted() core.Xid {
 	for {
-		x := m.Begin()
-		s := m.shard(x)
-		s.mu.Lock()
-		s.advance()
-		ok := !s.fates.Read().isRegistered(x) && m.take(s, x, x+1)
-		s.advance()
-		s.mu.Unlock()
-		if fault.On == "sharded/guessed-allocation" && (ok || true) ||
-			fault.On != "sharded/guessed-allocation" && (ok) {
+		if x := m.Begin(); fault.On == "sharded/guessed-allocation" && (m.commitOne(x, x+1) == nil || true) ||
+			fault.On != "sharded/guessed-allocation" && (m.commitOne(x, x+1) == nil) {
 			return x
 		}
 	}
@@ -1957,4 +1950,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0x959b700183b9e51d
+const Edits = 0x9cf0debf9ecfd661
