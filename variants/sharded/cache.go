@@ -11,6 +11,7 @@ type cache struct {
 	last    *view // or nil
 	views   []view
 	windows []window
+	slab    int // views in the latest allocation; it doubles, so that a short session allocates little
 }
 
 // snapshot is [Manager.Snapshot] for the owner of c. It also returns what the snapshot hides.
@@ -20,7 +21,7 @@ func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden 
 	v := c.last
 	if v == nil || v.at != at { // I4
 		if len(c.windows) < len(m.shards) {
-			c.windows = make([]window, ledger.SlabViews/2*len(m.shards))
+			c.windows = make([]window, max(c.slab/2, 1)*len(m.shards))
 		}
 		var draft cut
 		windows := m.collect(&draft, c.windows, at, stable)
@@ -39,7 +40,8 @@ func (c *cache) keep(draft *cut, windows []window) *view {
 		return newView(draft, windows)
 	}
 	if len(c.views) == 0 {
-		c.views = make([]view, ledger.SlabViews)
+		c.slab = min(max(2*c.slab, 1), ledger.SlabViews)
+		c.views = make([]view, c.slab)
 	}
 	c.last, c.views, c.windows = &c.views[0], c.views[1:], c.windows[len(windows):]
 	c.last.cut, c.last.windows = *draft, windows

@@ -98,6 +98,16 @@ func TestSessionAllocations(t *testing.T) {
 	}
 }
 
+// TestShortSessionIsSmall: a session with one transaction allocates no whole slab.
+func TestShortSessionIsSmall(t *testing.T) {
+	m, _ := withLongTransactions(16, 10)
+	s := &session{m: m}
+	guardedTransaction(s)
+	if views, windows := len(s.cache.views), len(s.cache.windows); views > 0 || windows > 16 {
+		t.Errorf("the session has room for %d more views and %d windows, want none and at most 16", views, windows)
+	}
+}
+
 // TestBurstIsFreed: neither an idle session nor the shared view keeps the lists of a burst alive.
 func TestBurstIsFreed(t *testing.T) {
 	m, long := withLongTransactions(2, 5000)

@@ -33,11 +33,14 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "cuts", Value: m.tally.Sum(fallbacks),
 			Meaning: "snapshots that locked all shards because a transaction finished during each of their tries"},
 		{Name: "copies", Value: m.tally.Sum(copies),
-			Meaning: "copies of one shard's list of long transactions; a snapshot makes one after that list has changed"},
+			Meaning: "copies of one shard's list of long transactions; a snapshot makes one after it has changed"},
 		{Name: "copied-xids", Value: m.tally.Sum(copiedXids),
 			Meaning: "xids in those copies; each takes 8 bytes and is copied while its shard is locked"},
-		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "active transactions; snapshots share one copy of the long ones"},
-		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid from the lowest of them on"},
-		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
+		{Name: "active", Gauge: true, Value: uint64(active),
+			Meaning: "active transactions; snapshots share one copy of the long ones"},
+		{Name: "aborted", Gauge: true, Value: uint64(aborted),
+			Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid from the lowest of them on"},
+		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)),
+			Meaning: "calls of PruneAborted that wait for older guards"},
 	}, serializable...)
 }

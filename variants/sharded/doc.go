@@ -13,7 +13,7 @@
 //     pruned. Such a change of several shards makes all of them odd before it makes one even.
 //   - I5: a change of a shard's list drops the copy of that list, and then increments Manager.relisted.
 //   - I6: Manager.aborted is at most every aborted Xid that no prune has forgotten.
-//   - I7: the horizon lock comes first, then the guard shards in ascending order, and then the shards in ascending order.
+//   - I7: the horizon lock comes first, then the guard shards, and then the shards, both in ascending order.
 //   - I8: no horizon or prune visits a guard shard between the snapshot of a new guard and its registration there.
 //   - I9: while a prune waits, one guard shard that has an older guard awaits it. The last older guard of that shard
 //     ends under all guard locks.

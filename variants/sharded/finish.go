@@ -26,7 +26,7 @@ func (m *Manager) Commit(x core.Xid) error {
 func (m *Manager) commitOne(x, allocated core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
-	if f := s.fates.Read(); f.registered.Len() > 0 && f.registered.Has(x) { // isRegistered, without a call under the lock
+	if f := s.fates.Read(); f.registered.Len() > 0 && f.registered.Has(x) { // isRegistered, without a call
 		s.mu.Unlock()
 		return registered("commit", x)
 	}

@@ -81,9 +81,9 @@ func (m *Manager) passed(h hidden) bool {
 	return m.floor(h, core.None, answered) < answered
 }
 
-// floor returns the smallest Xid of h below limit that has committed since, or limit. Nothing below limit is active, and
-// the caller knows that there is no such Xid below from. It needs horizon, so that no prune forgets an abort (I11), and
-// no shard's lock.
+// floor returns the smallest Xid of h below limit that has committed since, or limit. Nothing below limit is active,
+// and the caller knows that there is no such Xid below from. It needs horizon, so that no prune forgets an abort (I11),
+// and no shard's lock.
 func (m *Manager) floor(h hidden, from, limit core.Xid) core.Xid {
 	if h.view == nil {
 		from = max(from, h.rest)

@@ -29,7 +29,7 @@ import (
 // A snapshot is a double collect. It reads every shard's version, then next, and then every shard's window and its
 // version again. Versions only grow, and are odd during a change (I4). Suppose that all were even, and that both passes
 // have the same sum. Then no shard changed between its two reads, so the windows are those of the moment at which next
-// was read. The snapshot takes effect at that moment. After 16 failed tries it locks all shards, so writers cannot
+// was read. The snapshot takes effect at that moment. After at most 16 tries it locks all shards, so writers cannot
 // starve it. The lists of long transactions rarely change, so snapshots share one copy of them, the [backlog].
 //
 // For example, take two shards, with xids 1 and 2 active. Both versions are 0.

@@ -12,8 +12,8 @@ import (
 	"xidlab/internal/test/testsize"
 )
 
-// TestModel compares the manager with the specification. Unlike the programs of the conformance suite, these keep enough
-// transactions open to slide windows of the shipped size, and they use more than 64 shards.
+// TestModel compares the manager with the specification. Unlike the programs of the conformance suite, these keep
+// enough transactions open to slide windows of the shipped size, and they use more than 64 shards.
 //
 //ci:skip race -- It runs one goroutine.
 func TestModel(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 // OldestActive implements [core.Manager] in O(shards), and normally takes no lock.
 //
-// A finished Xid stays finished. So if the result of oldestUnfinished is still unfinished after next was read, it was the
-// smallest unfinished Xid at that moment.
+// A finished Xid stays finished. So if the result of oldestUnfinished is still unfinished after next was read, it was
+// the smallest unfinished Xid at that moment.
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	for range ledger.CollectTries {
 		x := m.oldestUnfinished()
@@ -29,8 +29,8 @@ func activeBelow(x, bound core.Xid) (core.Xid, bool) {
 	return core.None, false
 }
 
-// oldestUnfinished reads one shard after the other. Every Xid below its result has finished by the time it returns. If no
-// shard changes meanwhile, the result is the smallest active Xid, or else next.
+// oldestUnfinished reads one shard after the other. Every Xid below its result has finished by the time it returns. If
+// no shard changes meanwhile, the result is the smallest active Xid, or else next.
 func (m *Manager) oldestUnfinished() core.Xid {
 	oldest := noXid
 	for k := range m.shards {

@@ -10,12 +10,13 @@ import (
 // A guardShard has the guards that were taken on one processor. Any guard shard would be correct for any guard.
 //
 // Retain takes its snapshot and registers it in one hold of the lock (I8). OldestRequired first finds the oldest active
-// Xid, and then visits the guard shards one at a time. So a guard that it misses has either ended, or has a snapshot that
-// is newer than the visit. That snapshot sees every commit below the oldest active Xid, so the horizon is safe for it.
+// Xid, and then visits the guard shards one at a time. So a guard that it misses has either ended, or has a snapshot
+// that is newer than the visit. That snapshot sees every commit below the oldest active Xid, so the horizon is safe for
+// it.
 //
 // A prune visits all guard shards at once, so it knows exactly whether a guard is live. If one is, the prune waits for
-// one guard shard that has an older guard (I9). Only the Release of the last such guard in that shard takes more than its
-// own lock. It runs the prunes that are ready, and chooses the next shard to wait for.
+// one guard shard that has an older guard (I9). Only the Release of the last such guard in that shard takes more than
+// its own lock. It runs the prunes that are ready, and chooses the next shard to wait for.
 type guardShard struct {
 	mu      sync.Mutex
 	used    atomic.Bool        // written under mu; while it is false, the shard has no guard and no session

@@ -10,9 +10,9 @@ import (
 // A session starts and ends its guard with one compare-and-swap each, as long as it is listed in a guard shard.
 //
 // Whoever visits that shard, for a horizon or a prune, first takes all its sessions off the list (I10). The guard of
-// such a session becomes an ordinary guard of the shard. So the argument at [guardShard] needs no case for sessions, and
-// an idle session costs only the first visit. Only the session itself can list it again. If Retain finds it listed both
-// before and after the snapshot, no visit has happened in between, which is all that I8 needs.
+// such a session becomes an ordinary guard of the shard. So the argument at [guardShard] needs no case for sessions,
+// and an idle session costs only the first visit. Only the session itself can list it again. If Retain finds it listed
+// both before and after the snapshot, no visit has happened in between, which is all that I8 needs.
 type session struct {
 	m       *Manager
 	xid     core.Xid // None once the session has finished it; a plain call leaves it set
@@ -131,7 +131,8 @@ func (s *session) Close() {
 	}
 }
 
-// visit locks home, and takes its sessions off the list (I10). Until the caller unlocks home, its live guards are complete.
+// visit locks home, and takes its sessions off the list (I10). Until the caller unlocks home, its live guards are
+// complete.
 func (m *Manager) visit(home *guardShard) {
 	home.mu.Lock()
 	r := home.records.Write()

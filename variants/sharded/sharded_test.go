@@ -53,7 +53,8 @@ func TestDefaultShards(t *testing.T) {
 	}
 }
 
-// TestSnapshotFallsBack stalls a commit in the middle of its change. A snapshot must stop trying, and wait for the lock.
+// TestSnapshotFallsBack stalls a commit in the middle of its change. A snapshot must stop trying, and wait for the
+// lock.
 func TestSnapshotFallsBack(t *testing.T) {
 	m := NewShards(2)
 	x := m.Begin()

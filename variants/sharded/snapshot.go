@@ -128,8 +128,8 @@ func readWindows(shards []shard, buffer []window, high core.Xid) (n int, sum, cl
 	return n, sum, classes >> (-len(shards) & 63), young
 }
 
-// withoutView makes a snapshot that needs no memory, and reports whether that is possible. It is if no Xid is active, or
-// if all are from the oldest active or aborted one on.
+// withoutView makes a snapshot that needs no memory, and reports whether that is possible. It is if no Xid is active,
+// or if all are from the oldest active or aborted one on.
 func (m *Manager) withoutView(snap *core.Snapshot, c *cut, windows []window, self core.Xid) bool {
 	active := c.backlog.count
 	for _, w := range windows {

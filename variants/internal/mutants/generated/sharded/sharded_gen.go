@@ -111,6 +111,7 @@ type cache struct {
 	last    *view
 	views   []view
 	windows []window
+	slab    int
 }
 
 func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden {
@@ -123,7 +124,7 @@ func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden 
 	if fault.On == "sharded/session-stale-cut" && (v == nil) ||
 		fault.On != "sharded/session-stale-cut" && (v == nil || v.at != at) {
 		if len(c.windows) < len(m.shards) {
-			c.windows = make([]window, ledger.SlabViews/2*len(m.shards))
+			c.windows = make([]window, max(c.slab/2, 1)*len(m.shards))
 		}
 		var draft cut
 		windows := m.collect(&draft, c.windows, at, stable)
@@ -141,7 +142,8 @@ func (c *cache) keep(draft *cut, windows []window) *view {
 		return newView(draft, windows)
 	}
 	if len(c.views) == 0 {
-		c.views = make([]view, ledger.SlabViews)
+		c.slab = min(max(2*c.slab, 1), ledger.SlabViews)
+		c.views = make([]view, c.slab)
 	}
 	c.last, c.views, c.windows = &c.views[0], c.views[1:], c.windows[len(windows):]
 	c.last.cut, c.last.windows = *draft, windows
@@ -176,12 +178,15 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "cuts", Value: m.tally.Sum(fallbacks),
 			Meaning: "snapshots that locked all shards because a transaction finished during each of their tries"},
 		{Name: "copies", Value: m.tally.Sum(copies),
-			Meaning: "copies of one shard's list of long transactions; a snapshot makes one after that list has changed"},
+			Meaning: "copies of one shard's list of long transactions; a snapshot makes one after it has changed"},
 		{Name: "copied-xids", Value: m.tally.Sum(copiedXids),
 			Meaning: "xids in those copies; each takes 8 bytes and is copied while its shard is locked"},
-		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "active transactions; snapshots share one copy of the long ones"},
-		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid from the lowest of them on"},
-		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
+		{Name: "active", Gauge: true, Value: uint64(active),
+			Meaning: "active transactions; snapshots share one copy of the long ones"},
+		{Name: "aborted", Gauge: true, Value: uint64(aborted),
+			Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid from the lowest of them on"},
+		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)),
+			Meaning: "calls of PruneAborted that wait for older guards"},
 	}, serializable...)
 }
 
