@@ -1,6 +1,11 @@
 package sharded
 
-import "xidlab/core"
+import (
+	"math"
+
+	"xidlab/core"
+	"xidlab/internal/ledger"
+)
 
 // A backlog is an immutable copy of the shards' lists, which have the long transactions. Snapshots share it.
 //
@@ -11,6 +16,23 @@ type backlog struct {
 	count     int          // of the Xids
 	low, high core.Xid     // the smallest and the largest Xid, or noXid and None
 	lists     [][]core.Xid // by class, each ascending; nil if all are empty
+}
+
+// size is about the memory of b, in words.
+func (b *backlog) size() int { return b.count + len(b.lists) }
+
+// large reports whether b is too large to be kept once it is stale.
+func (b *backlog) large() bool { return b.size() > ledger.SmallBuffer }
+
+// dropped stands for a large backlog that has become stale. It is never current.
+var dropped = backlog{relisted: math.MaxUint64, count: ledger.SmallBuffer + 1}
+
+// dropLarge frees a large backlog after a list has changed, because no further snapshot may come to replace it.
+func (m *Manager) dropLarge() {
+	if b := m.backlog.Load(); b.large() && b != &dropped {
+		m.backlog.Store(&dropped)
+		m.recent.Store(nil)
+	}
 }
 
 // emptyList is the copy of every empty list.
@@ -39,9 +61,6 @@ func (m *Manager) renew(locked bool) *backlog {
 		}
 	}
 	m.backlog.Store(b) // it may replace a newer one, which costs only another renewal
-	if m.recent.Load() != nil {
-		m.recent.Store(nil) // it is stale, and may keep the lists of a burst alive
-	}
 	return b
 }
 

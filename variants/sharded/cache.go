@@ -12,10 +12,15 @@ type cache struct {
 	views   []view
 	windows []window
 	slab    int // views in the latest allocation; it doubles, so that a short session allocates little
+	held    int // the size of the backlogs of those views
 }
 
 // snapshot is [Manager.Snapshot] for the owner of c. It also returns what the snapshot hides.
 func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden {
+	if len(m.shards) > 64 || m.backlog.Load().large() { // an idle session must not keep that much memory
+		*snap = m.Snapshot(self)
+		return m.hiddenFrom(snap)
+	}
 	high := m.bound() // before the versions: a reused view takes effect here
 	at, stable := m.versions()
 	v := c.last
@@ -36,12 +41,18 @@ func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden 
 
 // keep returns a view of draft and of windows, which are the first ones of c.
 func (c *cache) keep(draft *cut, windows []window) *view {
-	if draft.backlog.count > ledger.SmallBuffer { // an idle session must not keep the lists of a burst alive
+	if draft.backlog.large() {
 		return newView(draft, windows)
+	}
+	if c.last == nil || c.last.backlog != draft.backlog {
+		c.held += draft.backlog.size()
+	}
+	if c.held > ledger.SmallBuffer { // one view keeps the backlogs of its whole slab alive
+		c.views, c.slab = nil, 0
 	}
 	if len(c.views) == 0 {
 		c.slab = min(max(2*c.slab, 1), ledger.SlabViews)
-		c.views = make([]view, c.slab)
+		c.views, c.held = make([]view, c.slab), draft.backlog.size()
 	}
 	c.last, c.views, c.windows = &c.views[0], c.views[1:], c.windows[len(windows):]
 	c.last.cut, c.last.windows = *draft, windows

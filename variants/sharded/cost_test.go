@@ -11,6 +11,7 @@ import (
 	"weak"
 
 	"xidlab/core"
+	"xidlab/internal/ledger"
 )
 
 // TestShardsAreApart: a shard's fields share one cache line, and no two shards share a pair of lines.
@@ -74,8 +75,8 @@ func TestOnlyChangedListsAreCopied(t *testing.T) {
 
 // TestSessionAllocations: a session allocates its views in slabs, and none while nothing finishes.
 func TestSessionAllocations(t *testing.T) {
-	for _, shards := range []int{2, 16, 64} {
-		m, _ := withLongTransactions(shards, 10)
+	for _, c := range []struct{ shards, long, most int }{{2, 10, 20}, {16, 10, 20}, {64, 10, 20}, {2, 5000, 160}} {
+		m, _ := withLongTransactions(c.shards, c.long)
 		s := m.Open()
 		allocations := func(op func()) float64 {
 			return testing.AllocsPerRun(10, func() {
@@ -84,8 +85,8 @@ func TestSessionAllocations(t *testing.T) {
 				}
 			})
 		}
-		if n := allocations(func() { guardedTransaction(s) }); n > 160/8 {
-			t.Errorf("%d shards: 160 transactions allocate %v times, want at most %d", shards, n, 160/8)
+		if n := allocations(func() { guardedTransaction(s) }); n > float64(c.most) {
+			t.Errorf("%+v: 160 transactions allocate %v times", c, n)
 		}
 		read := func() {
 			_, err := s.Retain()
@@ -93,7 +94,7 @@ func TestSessionAllocations(t *testing.T) {
 			must(s.Release())
 		}
 		if n := allocations(read); n != 0 {
-			t.Errorf("%d shards: 160 guards without a commit allocate %v times, want none", shards, n)
+			t.Errorf("%+v: 160 guards without a commit allocate %v times, want none", c, n)
 		}
 	}
 }
@@ -108,22 +109,59 @@ func TestShortSessionIsSmall(t *testing.T) {
 	}
 }
 
-// TestBurstIsFreed: neither an idle session nor the shared view keeps the lists of a burst alive.
+// TestBurstIsFreed: nothing that has ended keeps the lists of a burst alive, even if no snapshot follows.
 func TestBurstIsFreed(t *testing.T) {
 	m, long := withLongTransactions(2, 5000)
-	idle := m.Open()
+	idle, visited := m.Open(), m.Open()
 	guardedTransaction(idle)
-	m.Snapshot(core.None)
-	m.Snapshot(core.None)
+	_, err := visited.Retain()
+	must(err)
+	m.OldestRequired()
+	must(visited.Release())
+	for range 2 { // the second view is shared
+		m.Retain(core.None).Release()
+	}
 	lists := weak.Make(m.backlog.Load())
 	for _, x := range long {
 		must(m.Commit(x))
 	}
-	m.Snapshot(core.None)
 	if runtime.GC(); lists.Value() != nil {
 		t.Error("the copy of 5000 finished transactions is still in memory")
 	}
-	runtime.KeepAlive(idle)
+	runtime.KeepAlive([]core.Session{idle, visited})
+}
+
+// TestIdleSessionKeepsFewLists: the backlogs that one slab keeps alive are small together, not only one by one.
+func TestIdleSessionKeepsFewLists(t *testing.T) {
+	m, long := withLongTransactions(2, 400)
+	s := m.Open()
+	var backlogs []weak.Pointer[backlog]
+	for _, x := range long[:47] {
+		must(m.Commit(x))
+		guardedTransaction(s)
+		backlogs = append(backlogs, weak.Make(m.backlog.Load()))
+	}
+	runtime.GC()
+	kept := 0
+	for _, b := range backlogs {
+		if b := b.Value(); b != nil {
+			kept += b.count
+		}
+	}
+	if kept > ledger.SmallBuffer {
+		t.Errorf("a session keeps copies of %d xids, want at most %d", kept, ledger.SmallBuffer)
+	}
+	runtime.KeepAlive(s)
+}
+
+// TestLoneSnapshotDoesNotAllocate holds for every number of shards that xbench accepts.
+func TestLoneSnapshotDoesNotAllocate(t *testing.T) {
+	for shards := 1; shards <= 1024; shards *= 2 {
+		m := NewShards(shards)
+		if n := testing.AllocsPerRun(10, func() { x := m.Begin(); m.Snapshot(x); must(m.Commit(x)) }); n != 0 {
+			t.Errorf("%d shards: a lone transaction allocates %v times", shards, n)
+		}
+	}
 }
 
 // TestSessionsAreFreed: a closed session leaves the manager at once, and an idle one at the next horizon.

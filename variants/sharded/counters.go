@@ -31,7 +31,7 @@ func (m *Manager) Counters() []core.Counter {
 	}
 	return append([]core.Counter{
 		{Name: "cuts", Value: m.tally.Sum(fallbacks),
-			Meaning: "snapshots that locked all shards because a transaction finished during each of their tries"},
+			Meaning: "snapshots that locked all shards because those kept changing"},
 		{Name: "copies", Value: m.tally.Sum(copies),
 			Meaning: "copies of one shard's list of long transactions; a snapshot makes one after it has changed"},
 		{Name: "copied-xids", Value: m.tally.Sum(copiedXids),

@@ -47,8 +47,9 @@ func (m *Manager) hiddenFrom(s *core.Snapshot) hidden {
 	return hidden{}
 }
 
-// OldestRequired implements [core.Retainer] in O(shards + processors) amortised. It holds up no commit, and each Retain
-// or Release only while it reads that guard shard. [guardShard] explains why the result is safe.
+// OldestRequired implements [core.Retainer] in O(shards + processors) amortised, plus O(1) for each session that has
+// had a guard since the last call. It holds one guard shard or one shard at a time. [guardShard] explains why the
+// result is safe.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()

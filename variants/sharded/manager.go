@@ -44,9 +44,9 @@ import (
 // The sum is the snapshot's instant: a later snapshot that differs in a finished Xid has a larger sum. The instant
 // orders guards and prunes. No lookup compares it with a commit, and an ordinary commit never computes it.
 //
-// A session keeps its latest view, and plain calls share one while nothing finishes. A snapshot reads next before its
-// first pass too. If that pass finds the view's sum, nothing has finished since, and the snapshot reuses the view with
-// the newer bound.
+// A session may keep a view for reuse, and plain calls share one while nothing finishes. A snapshot reads next before
+// its first pass too. If that pass finds the view's sum, nothing has finished since, and the snapshot reuses the view
+// with the newer bound.
 //
 // # Other operations
 //

@@ -170,6 +170,7 @@ func (m *Manager) relist(s *shard) {
 	if s.copied.Load() != nil { // otherwise the change that dropped the copy has made every backlog stale
 		s.copied.Store(nil)
 		m.relisted.Add(1) // I5: after the copy is gone, so that nobody gets the new count and the old copy
+		m.dropLarge()
 	}
 }
 

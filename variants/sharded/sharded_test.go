@@ -82,6 +82,34 @@ func TestSnapshotFallsBack(t *testing.T) {
 	}
 }
 
+// TestOldestGuardInAnyShard puts two guards into different guard shards, which one goroutine cannot do by calls.
+func TestOldestGuardInAnyShard(t *testing.T) {
+	for older := range 2 {
+		m := NewShards(2)
+		retain := func(k int) (g core.Guard) {
+			m.guards[k].used.Store(true)
+			g.Snapshot = m.Snapshot(core.None)
+			m.register(&m.guards[k], m.hiddenFrom(&g.Snapshot)).set(&g)
+			return g
+		}
+		aborted := m.Begin()
+		must(m.Rollback(aborted))
+		first := retain(older)
+		x := m.AllocateCommitted()
+		second := retain(1 - older)
+		m.PruneAborted(m.PeekNext())
+		h, _ := m.OldestRequired()
+		if _, _, cutoff := m.CheckpointProjection(); h != x || cutoff != x {
+			t.Errorf("older guard in shard %d: the horizon is %d and the cutoff %d, want %d", older, h, cutoff, x)
+		}
+		first.Release()
+		before := m.Status(aborted)
+		if second.Release(); before != core.Aborted || m.Status(aborted) != core.Committed {
+			t.Errorf("older guard in shard %d: the prune did not run at the second Release", older)
+		}
+	}
+}
+
 // TestQuietCut: one thread begins and commits, so at most the newest Xid is
 // unfinished at any instant, and no snapshot may show another. It pauses now and
 // then, for the other to take snapshots without a lock.

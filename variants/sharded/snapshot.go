@@ -7,8 +7,8 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-// Snapshot implements [core.Manager] in O(shards), and normally takes no lock. After a long transaction has finished,
-// it also copies the list of that shard. [Manager] explains why the result is consistent.
+// Snapshot implements [core.Manager] in O(shards), and normally takes no lock. If a shard's list of long transactions
+// has changed, it also copies that list. [Manager] explains why the result is consistent.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	recent := m.recent.Load()
 	high := m.bound() // before the versions: a reused view takes effect here
@@ -23,9 +23,20 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		var buffer [64]window
 		m.snapshot(&snap, self, buffer[:], at, stable)
 	default:
-		m.snapshot(&snap, self, make([]window, len(m.shards)), at, stable)
+		m.snapshotOfMany(&snap, self, at, stable)
 	}
 	return snap
+}
+
+// snapshotOfMany keeps its large buffer out of the stack frame of Snapshot.
+//
+//go:noinline
+func (m *Manager) snapshotOfMany(snap *core.Snapshot, self core.Xid, at uint64, stable bool) {
+	buffer := make([]window, 1024)
+	if len(m.shards) > len(buffer) {
+		buffer = make([]window, len(m.shards))
+	}
+	m.snapshot(snap, self, buffer, at, stable)
 }
 
 // A hint has the instant of the latest snapshot of some goroutines. It decides only whether a view is shared.
@@ -77,7 +88,7 @@ func (m *Manager) collect(c *cut, buffer []window, at uint64, stable bool) []win
 			}
 		}
 		stale := b.relisted != m.relisted.Load()
-		if try == ledger.CollectTries || stale && try > 1 && b.count > ledger.SmallBuffer {
+		if try == ledger.CollectTries || stale && try > 1 && b.large() {
 			break // long lists that change faster than they can be copied get no further try
 		}
 		if stale {
@@ -128,8 +139,8 @@ func readWindows(shards []shard, buffer []window, high core.Xid) (n int, sum, cl
 	return n, sum, classes >> (-len(shards) & 63), young
 }
 
-// withoutView makes a snapshot that needs no memory, and reports whether that is possible. It is if no Xid is active,
-// or if all are from the oldest active or aborted one on.
+// withoutView makes a snapshot that needs no memory, and reports whether that is possible. It is possible if no Xid is
+// active, or if every Xid from c.low to c.high is.
 func (m *Manager) withoutView(snap *core.Snapshot, c *cut, windows []window, self core.Xid) bool {
 	active := c.backlog.count
 	for _, w := range windows {

@@ -47,7 +47,7 @@ func TestFastPaths(t *testing.T) {
 				m := NewShards(shards)
 				s := m.Open()
 				m.Begin()
-				for range 4 * shards {
+				for range 8 {
 					m.AllocateCommitted()
 				}
 				retainAndRelease(s)
@@ -100,5 +100,21 @@ func TestOnlyLastReleaseIsSlow(t *testing.T) {
 		return func() { m.OldestRequired(); m.Retain(core.None).Release() }
 	}); locks != 3 {
 		t.Errorf("after the prune, a horizon and a guard take %d locks, want 3", locks)
+	}
+}
+
+// TestHorizonsRepeatNoSearch: a second horizon does not read the aborts behind a guard again.
+func TestHorizonsRepeatNoSearch(t *testing.T) {
+	if locks, _ := accesses(t, func() func() {
+		m := NewShards(2)
+		m.Retain(core.None)
+		for range 300 {
+			must(m.Rollback(m.Begin()))
+		}
+		m.AllocateCommitted()
+		m.OldestRequired()
+		return func() { m.OldestRequired() }
+	}); locks != 2 {
+		t.Errorf("the second horizon takes %d locks, want its own and that of the guard", locks)
 	}
 }

@@ -38,9 +38,7 @@ func newView(c *cut, windows []window) *view {
 		view
 		inline [2]window
 	})
-	for i, w := range windows {
-		one.inline[i] = w
-	}
+	copy(one.inline[:], windows)
 	one.cut, one.windows = *c, one.inline[:len(windows)]
 	return &one.view
 }

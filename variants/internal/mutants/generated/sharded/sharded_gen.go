@@ -28,6 +28,23 @@ type backlog struct {
 	lists     [][]core.Xid
 }
 
+func (b *backlog) size() int {
+	return b.count + len(b.lists)
+}
+
+func (b *backlog) large() bool {
+	return b.size() > ledger.SmallBuffer
+}
+
+var dropped = backlog{relisted: math.MaxUint64, count: ledger.SmallBuffer + 1}
+
+func (m *Manager) dropLarge() {
+	if b := m.backlog.Load(); b.large() && b != &dropped {
+		m.backlog.Store(&dropped)
+		m.recent.Store(nil)
+	}
+}
+
 var emptyList []core.Xid
 
 func (m *Manager) renew(locked bool) *backlog {
@@ -58,9 +75,6 @@ func (m *Manager) renew(locked bool) *backlog {
 		b.relisted = m.relisted.Load()
 	}
 	m.backlog.Store(b)
-	if m.recent.Load() != nil {
-		m.recent.Store(nil)
-	}
 	return b
 }
 
@@ -112,9 +126,14 @@ type cache struct {
 	views   []view
 	windows []window
 	slab    int
+	held    int
 }
 
 func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden {
+	if len(m.shards) > 64 || m.backlog.Load().large() {
+		*snap = m.Snapshot(self)
+		return m.hiddenFrom(snap)
+	}
 	high := m.bound()
 	at, stable := m.versions()
 	v := c.last
@@ -138,12 +157,18 @@ func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden 
 }
 
 func (c *cache) keep(draft *cut, windows []window) *view {
-	if draft.backlog.count > ledger.SmallBuffer {
+	if draft.backlog.large() {
 		return newView(draft, windows)
+	}
+	if c.last == nil || c.last.backlog != draft.backlog {
+		c.held += draft.backlog.size()
+	}
+	if c.held > ledger.SmallBuffer {
+		c.views, c.slab = nil, 0
 	}
 	if len(c.views) == 0 {
 		c.slab = min(max(2*c.slab, 1), ledger.SlabViews)
-		c.views = make([]view, c.slab)
+		c.views, c.held = make([]view, c.slab), draft.backlog.size()
 	}
 	c.last, c.views, c.windows = &c.views[0], c.views[1:], c.windows[len(windows):]
 	c.last.cut, c.last.windows = *draft, windows
@@ -176,7 +201,7 @@ func (m *Manager) Counters() []core.Counter {
 	}
 	return append([]core.Counter{
 		{Name: "cuts", Value: m.tally.Sum(fallbacks),
-			Meaning: "snapshots that locked all shards because a transaction finished during each of their tries"},
+			Meaning: "snapshots that locked all shards because those kept changing"},
 		{Name: "copies", Value: m.tally.Sum(copies),
 			Meaning: "copies of one shard's list of long transactions; a snapshot makes one after it has changed"},
 		{Name: "copied-xids", Value: m.tally.Sum(copiedXids),
@@ -1578,6 +1603,7 @@ func (m *Manager) relist(s *shard) {
 			s.copied.Store(nil)
 			m.relisted.Add(1)
 		}
+		m.dropLarge()
 	}
 }
 
@@ -1613,7 +1639,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			var buffer [64]window
 			m.snapshot(&snap, self, buffer[:], at, stable)
 		default:
-			m.snapshot(&snap, self, make([]window, len(m.shards)), at, stable)
+			m.snapshotOfMany(&snap, self, at, stable)
 		}
 	} else if fault.On == "sharded/stale-cut" {
 		switch {
@@ -1626,7 +1652,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			var buffer [64]window
 			m.snapshot(&snap, self, buffer[:], at, stable)
 		default:
-			m.snapshot(&snap, self, make([]window, len(m.shards)), at, stable)
+			m.snapshotOfMany(&snap, self, at, stable)
 		}
 	} else {
 		switch {
@@ -1639,10 +1665,18 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			var buffer [64]window
 			m.snapshot(&snap, self, buffer[:], at, stable)
 		default:
-			m.snapshot(&snap, self, make([]window, len(m.shards)), at, stable)
+			m.snapshotOfMany(&snap, self, at, stable)
 		}
 	}
 	return snap
+}
+
+func (m *Manager) snapshotOfMany(snap *core.Snapshot, self core.Xid, at uint64, stable bool) {
+	buffer := make([]window, 1024)
+	if len(m.shards) > len(buffer) {
+		buffer = make([]window, len(m.shards))
+	}
+	m.snapshot(snap, self, buffer, at, stable)
 }
 
 type hint struct {
@@ -1689,7 +1723,7 @@ func (m *Manager) collect(c *cut, buffer []window, at uint64, stable bool) []win
 			}
 		}
 		stale := b.relisted != m.relisted.Load()
-		if try == ledger.CollectTries || stale && try > 1 && b.count > ledger.SmallBuffer {
+		if try == ledger.CollectTries || stale && try > 1 && b.large() {
 			break
 		}
 		if stale {
@@ -1810,9 +1844,7 @@ func newView(c *cut, windows []window) *view {
 		view
 		inline [2]window
 	})
-	for i, w := range windows {
-		one.inline[i] = w
-	}
+	copy(one.inline[:], windows)
 	one.cut, one.windows = *c, one.inline[:len(windows)]
 	return &one.view
 }
