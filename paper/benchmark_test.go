@@ -115,27 +115,6 @@ func TestBenchmarkOfAnotherMachineIsRefused(t *testing.T) {
 	}
 }
 
-func TestOnlyBadgerMayHaveItsOwnKernel(t *testing.T) {
-	for _, c := range []struct {
-		step, cpu string
-		accepted  bool
-	}{{"badger", sample.Machine.CPU, true}, {"badger", "Another", false}, {"rivals", sample.Machine.CPU, false}} {
-		dir := filepath.ToSlash(t.TempDir())
-		sampleResults(t, dir)
-		origin := evidence.Origin{Command: plan[slices.Index(order(), c.step)].command(dir), Env: sample.Machine}
-		origin.Env.CPU, origin.Env.Kernel = c.cpu, "another"
-		header, err := json.Marshal(origin)
-		if err != nil {
-			t.Fatal(err)
-		}
-		text := originPrefix + string(header) + "\n" + rivalsOutput + "PASS\n"
-		put(t, dir, origin.Env.Fingerprint()+"/"+c.step+benchmarkSuffix, text)
-		if _, err := openStore(dir); (err == nil) != c.accepted {
-			t.Errorf("%+v: %v", c, err)
-		}
-	}
-}
-
 // TestMeasureBenchmark runs the step rivals in a module whose benchmark prints a file.
 func TestMeasureBenchmark(t *testing.T) {
 	testsize.Compiles(t)

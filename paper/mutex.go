@@ -16,9 +16,9 @@ const mutexFolder = "paper/_mutex"
 
 var withRWMutex = []string{"rwmutex", "procarray", "commitcache"}
 
-// mutexFlags are the flags of xbench run that compare the copies with their originals and with epoch.
+// mutexFlags are the flags of xbench run that compare the copies with their originals, epoch and sharded.
 func mutexFlags() []string {
-	names, packages := []string{"epoch"}, []string{}
+	names, packages := []string{"epoch", "sharded"}, []string{}
 	for _, v := range withRWMutex {
 		names, packages = append(names, v, v+"-mutex"), append(packages, v+"-mutex=./"+path.Join(mutexFolder, v))
 	}

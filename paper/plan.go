@@ -22,10 +22,6 @@ type step struct {
 	mutexes bool     // it needs the copies in mutexFolder
 	goTest  bool     // args are those of the go command, and run a benchmark; see benchmark.go
 	usual   time.Duration
-
-	// ownKernel allows the result to come from another kernel than the runs, on an otherwise equal machine. No figure
-	// may combine it with another result, and the paper must name its kernel.
-	ownKernel bool
 }
 
 const lengthLoads = "ycsb-a/ops=1,ycsb-a/ops=4,ycsb-a/ops=16,ycsb-a/ops=64,ycsb-b/ops=1,ycsb-b/ops=4,ycsb-b/ops=16,ycsb-b/ops=64"
@@ -58,9 +54,9 @@ var plan = []step{
 	{name: "parts", usual: 4 * time.Minute, about: "what padding, blocks and shards each contribute",
 		args: []string{"run", "-variant=" + partVariants, "-workload=autocommit,txn,txn-snapshot/active=16", "-store",
 			"-threads=2", "-pinned=true", "-gc=ballast", "-slices=41", "-duration=2m"}},
-	{name: "shards", usual: 30 * time.Second, about: "the manual's example for the number of shards",
-		args: []string{"run", "-variant=rwmutex,sharded/shards=1,sharded/shards=4,sharded/shards=16,sharded/shards=64",
-			"-workload=txn,txn-snapshot/active=16", "-threads=2", "-duration=25s"}},
+	{name: "shards", usual: 150 * time.Second, about: "the manual's example for the number of shards",
+		args: []string{"run", "-variant=rwmutex,sharded/shards=1,2,16,64", "-workload=ycsb-a,ycsb-b", "-threads=2,64",
+			"-gc=ballast", "-duration=2m"}},
 	{name: "padding", usual: 20 * time.Second, about: "the manual's example for the padding",
 		args: []string{"run", "-variant=epoch,epoch/padding=false", "-workload=autocommit", "-duration=15s"}},
 	{name: "reads", usual: 40 * time.Second, about: "the manual's example for the share of reads",
@@ -86,8 +82,7 @@ var plan = []step{
 		args: []string{"test", "./internal/oltp", "-run=-", "-bench=Trace|Calls", "-benchtime=61x",
 			"-rivals=epoch,hekaton,osic"}},
 	{name: "badger", usual: 8 * time.Minute, goTest: true, about: "what a real Badger gains, and what xbench predicts",
-		args:      []string{"test", "-C=example/badger", "-run=-", "-bench=Transfer", "-benchtime=15x", "-timeout=30m"},
-		ownKernel: true},
+		args: []string{"test", "-C=example/badger", "-run=-", "-bench=Transfer", "-benchtime=15x", "-timeout=30m"}},
 	{name: "explore", usual: 3 * time.Minute, sim: true, about: "model checking of small programs on every variant",
 		args: []string{"explore"}},
 	{name: "mistakes", usual: 10 * time.Second, sim: true, about: "minimal counterexamples for five bugs of a published design",

@@ -70,11 +70,7 @@ func openFolder(s *store) (*store, error) {
 			return nil, fmt.Errorf("results: %s and %s are both results of %s: remove the older one", a.path, b.path, a.step.name)
 		}
 		a, b := s.files[0], s.files[i] // runs come before evidence
-		want := a.Env
-		if b.step.ownKernel {
-			want.Kernel, want.Mitigations = b.Env.Kernel, b.Env.Mitigations
-		}
-		if x, y := a.Env.Fingerprint(), b.Env.Fingerprint(); want.Fingerprint() != y && b.evidence == nil && !s.loose {
+		if x, y := a.Env.Fingerprint(), b.Env.Fingerprint(); x != y && b.evidence == nil && !s.loose {
 			return nil, fmt.Errorf("results: %s and %s were measured on two machines, %s and %s: the documents describe only one", a.path, b.path, x, y)
 		}
 	}
