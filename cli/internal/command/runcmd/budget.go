@@ -1,15 +1,76 @@
 package runcmd
 
 import (
+	"slices"
 	"time"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/variants"
 )
 
 // The final is planned for so many variants and rounds.
 const usualFinalists, finalRounds = 5, 24
+
+// budgetWorkloads weighs the workloads, and gives them the time of all samples. full says that the user has not
+// selected any.
+func (p *runPlan) budgetWorkloads(f *runFlags, full bool, begun *result.Run) {
+	cfg := p.workloads
+	var only []variants.Variant
+	if full {
+		if f.threads == "" {
+			planCurve(cfg, begun, f.quick)
+		}
+		only = slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool { return !base.SessionsOnly(v) })
+		favourScorecard(cfg, only, f.quick)
+	}
+	if flagset.IsSet(f.set, "duration") {
+		return
+	}
+	cfg.Budget = defaultDuration(f, cfg)
+	if !f.quick && len(p.variants) > len(variants.All) { // the run stays within five minutes
+		further := min(len(only), len(variants.SessionsOnly))
+		if len(cfg.CPUs) <= 2 { // such a run has room for two of them
+			further = max(further-2, 0)
+		}
+		cfg.Budget -= time.Duration(further) * (runCheck + endurance)
+	}
+}
+
+// budgetStore moves time from the workloads to the stages on the store. An older release's run gains no cases.
+func (p *runPlan) budgetStore(f *runFlags, begun *result.Run) {
+	if p.planStore(f); !begunByOlder(begun) {
+		p.addStoreCurve(f.quick)
+	}
+	if p.final != nil && (len(begun.Rows) == 0 || begun.About().WorkCurve) {
+		p.planWork()
+	}
+}
+
+// defaultDuration is the budget of a run without -duration. It grows with the
+// number of thread counts, and shrinks when few rows are chosen.
+func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
+	switch {
+	case f.quick && f.costs:
+		return quickCostsDuration
+	case f.costs:
+		return costsDuration
+	case f.quick && cfg.Weight != nil:
+		return quickFullDuration
+	case f.quick:
+		return quickDuration
+	case cfg.Paced:
+		return pacedDuration
+	}
+	further := max(len(cfg.Threads)-2, 0)
+	if cfg.Weight != nil && f.threads == "" { // the counts of planCurve share the time of three
+		further = min(further, 1)
+	}
+	return min(usualDuration+time.Duration(further)*threadCountDuration, harness.FullBudget(*cfg)*5/4)
+}
 
 // fitBudgets divides the time of a default run in the order of importance. The final gets its time first, and then
 // the store gets what its fewest samples need. The workloads get as many rounds as fit in the rest. If not even one

@@ -1,6 +1,7 @@
 package runcmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -17,7 +18,6 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/internal/format"
-	"xidlab/internal/oltp"
 	"xidlab/variants"
 )
 
@@ -205,34 +205,11 @@ func chosenModes(f *runFlags, pinned flagset.Pinned) (modes []harness.Mode, err 
 	return modes, nil
 }
 
-// defaultDuration is the budget of a run without -duration. It grows with the
-// number of thread counts, and shrinks when few rows are chosen.
-func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
-	switch {
-	case f.quick && f.costs:
-		return quickCostsDuration
-	case f.costs:
-		return costsDuration
-	case f.quick && cfg.Weight != nil:
-		return quickFullDuration
-	case f.quick:
-		return quickDuration
-	case cfg.Paced:
-		return pacedDuration
-	}
-	further := max(len(cfg.Threads)-2, 0)
-	if cfg.Weight != nil && f.threads == "" { // the counts of planCurve share the time of three
-		further = min(further, 1)
-	}
-	return min(usualDuration+time.Duration(further)*threadCountDuration, harness.FullBudget(*cfg)*5/4)
-}
-
 // planStages completes cfg. A run that selects its workloads gets only the check, unless a flag
 // asks for more.
 func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, m machine, begun *result.Run) (*runPlan, error) {
 	full := f.workload == "" && f.trace == "" && !f.costs && !cfg.Paced
 	p := &runPlan{variants: chosen, workloads: cfg, check: runCheck, machine: m, endurance: m.endurance(f, begun)}
-	goroutines := p.endurance.Goroutines
 	if f.quick {
 		p.check, p.endurance.Length = quickRunCheck, quickEndurance
 	}
@@ -246,49 +223,12 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, m m
 	p.scorecard = full || store || p.endurance.Length > 0
 	// An older run keeps its rules.
 	p.ranksByStore = !f.costs && !cfg.Paced && (begun.RanksByStore || len(begun.Rows) == 0)
-	switch {
-	case goroutines < 1 || goroutines > mostGoroutines:
-		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", goroutines, mostGoroutines)
-	case f.memoryCap < 0 || f.memoryCap > mostMemoryCap:
-		return nil, fmt.Errorf("-memory-cap %d: give a number of MiB from 1 to %d", f.memoryCap, mostMemoryCap)
-	case f.rows < oltp.MinRows || f.rows > oltp.MaxRows:
-		return nil, fmt.Errorf("-rows %d: give a number from %d to %d", f.rows, oltp.MinRows, oltp.MaxRows)
-	case p.scorecard && (f.costs || cfg.Paced):
-		return nil, errors.New("-costs and -pace have no scorecard: leave out -endure and -store")
-	case !p.scorecard && !slices.ContainsFunc(cfg.Loads, needsOnlySessions) && !slices.ContainsFunc(chosen, func(v variants.Variant) bool { return !base.SessionsOnly(v) }):
-		return nil, fmt.Errorf("%s offers only sessions, but every chosen workload makes plain calls: choose session-guarded or ycsb-a with -workload", chosen[0].Name)
-	case p.endurance.Length == 0 && (flagset.IsSet(f.set, "goroutines") ||
-		flagset.IsSet(f.set, "memory-cap") && !slices.ContainsFunc(cfg.Loads, holdsReader)):
-		return nil, errors.New("-goroutines and -memory-cap apply to the endurance run, which this run skips: " +
-			"give -endure 5s; -memory-cap also applies to a workload with hold")
-	case !store && flagset.IsSet(f.set, "rows"):
-		return nil, errors.New("-rows applies to the store stage, which this run skips: give -store, or a workload such as tpc-b/rows=5000")
+	if err := cmp.Or(checkRanges(f, p.endurance.Goroutines), p.checkStages(f, store)); err != nil {
+		return nil, err
 	}
-	if full && f.threads == "" {
-		planCurve(cfg, begun, f.quick)
-	}
-	var only []variants.Variant
-	if full {
-		only = slices.DeleteFunc(slices.Clone(chosen), func(v variants.Variant) bool { return !base.SessionsOnly(v) })
-		favourScorecard(cfg, only, f.quick)
-	}
-	if !flagset.IsSet(f.set, "duration") {
-		cfg.Budget = defaultDuration(f, cfg)
-		if !f.quick && len(chosen) > len(variants.All) { // the run stays within five minutes
-			further := min(len(only), len(variants.SessionsOnly))
-			if len(cfg.CPUs) <= 2 { // such a run has room for two of them
-				further = max(further-2, 0)
-			}
-			cfg.Budget -= time.Duration(further) * (runCheck + endurance)
-		}
-	}
+	p.budgetWorkloads(f, full, begun)
 	if store {
-		if p.planStore(f); !begunByOlder(begun) {
-			p.addStoreCurve(f.quick)
-		}
-		if p.final != nil && (len(begun.Rows) == 0 || begun.About().WorkCurve) { // an older release's run gains no cases
-			p.planWork()
-		}
+		p.budgetStore(f, begun)
 	}
 	if full && !f.quick && f.threads == "" && f.slices == 0 && !flagset.IsSet(f.set, "duration") {
 		p.fitBudgets()
