@@ -77,7 +77,8 @@ internal/oltp              : core harness/levels harness/mvcc harness/workload i
 internal/oltp/internal/*   : core
 internal/tabulate          : harness/evidence internal/format
 internal/rank              : harness/pin harness/result harness/stats internal/format
-internal/scorecard         : harness/result harness/stats harness/summary internal/format internal/oltp internal/rank internal/parameter
+internal/verdict           : harness/result harness/stats internal/oltp internal/rank internal/parameter
+internal/scorecard         : harness/result harness/summary internal/format internal/oltp internal/rank internal/verdict
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
@@ -120,14 +121,14 @@ harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
 harness/result             : core harness/* internal/cgroup internal/format internal/textfile
 harness/summary            : harness/* internal/format internal/rank
-harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/parameter
-harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/tabulate
+harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/parameter
+harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/tabulate
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
 harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/badger/internal/managed : variants/pipeline
 example/*                  : core
 docs/figures               :
-paper                      : variants harness harness/* internal/format internal/parameter internal/scorecard internal/tabulate
+paper                      : variants harness harness/* internal/format internal/parameter internal/scorecard internal/verdict internal/tabulate
 cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
@@ -135,7 +136,7 @@ cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/lifecycle
 cli/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
-cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard
+cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/verdict
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
 cli/internal/render        : cli/internal/workloads core/coretest core/timestamp internal/calllog harness harness/* internal/format internal/oltp internal/parameter
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter
@@ -144,7 +145,7 @@ cli/internal/build         : cli/internal/instrument internal/gotool internal/pa
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack internal/parameter
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/verdict internal/stack internal/parameter
 cli/internal/command       : variants harness/workload cli/internal/command/*
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
