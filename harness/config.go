@@ -84,9 +84,15 @@ type Config struct {
 	// Rates are target rates, in units of work per second over all workers. Response times are
 	// measured in the first mode, at each rate and in a closed loop. See [result.Response].
 	Rates []float64
+	// ResponseSamples, if not 0, adds response times in the headline mode at the highest thread count. These cases
+	// get so many samples at each rate, and keep [result.Response.Samples]. With Weight, only the first load gets them.
+	ResponseSamples int
 
 	Clock    pin.Clock      // the clock that times the measurement windows and latencies
 	Progress func(Progress) // may be nil; called before each sample
+	// WatchLoad, if not nil, returns a function that reports whether the machine has been busy since that call.
+	// Its answers become [result.Slice.Busy].
+	WatchLoad func() (busy func() bool)
 }
 
 // A Mode specifies how workers run: pinned or not, and with which Go GC setting.

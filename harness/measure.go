@@ -64,7 +64,9 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 	m.broken = keepFailures(m.groups, rec.Run().Failures)
 	m.schedule = newSchedule(&cfg, m.groups, time.Now())
 	defer m.closeKept()
+	m.load = loadWatch{start: cfg.WatchLoad, clock: cfg.Clock}
 	err = m.all(ctx)
+	m.load.end()
 	if !m.unsaved { // otherwise err says so
 		if saveErr := m.save(); saveErr != nil {
 			return m.notes, errors.Join(err, saveErr)
@@ -84,6 +86,7 @@ type measurement struct {
 	notes    []string
 	broken   []error
 	unsaved  bool // saving failed
+	load     loadWatch
 
 	limits    memoryLimits
 	gc        GC // in effect
@@ -133,7 +136,7 @@ func (m *measurement) all(ctx context.Context) error {
 			s.plan(time.Now())
 		}
 	}
-	for i, k := range m.cfg.extras() {
+	for i, k := range m.cfg.extras(max(responseRounds, m.cfg.ResponseSamples)) {
 		if err := m.round(ctx, round+i, k); err != nil {
 			return err
 		}
@@ -201,6 +204,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 	}
 	steady := c.mode.GC == GCBallast && (k.special() || len(c.row.Slices)%retainedEvery != 0)
 	warm := false
+	m.load.begin()
 	// A load may be so slow, or paced so, that no unit ends within the window.
 	for try := 0; ; try++ {
 		r := &sliceRun{
@@ -267,7 +271,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 			warm = true
 			try--
 		case r.heapCap != nil && out.slice.Ops > 0: // too long to repeat
-			if c.add(out, k, m.cfg.Clock); out.slice.Capped {
+			if m.load.took(c.add(out, k, m.cfg.Clock)); out.slice.Capped {
 				m.rec.Caveat(r.heapCap.caveat(c.row.Variant, out.live))
 			}
 			return nil
@@ -277,7 +281,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		case out.slice.Ops > 0 && try < maxTries && c.lacksRoom(out):
 		case out.slice.Ops > 0 && try < maxTries && c.lacksWarmUp(out.bytes, r.ramp+window):
 		case out.slice.Ops > 0:
-			c.add(out, k, m.cfg.Clock)
+			m.load.took(c.add(out, k, m.cfg.Clock))
 			return nil
 		case try == maxTries && k.special():
 			m.note("%s: nothing was timed within %v", c.row.Name(), window)
@@ -313,11 +317,11 @@ func (m *measurement) note(format string, args ...any) {
 }
 
 // add takes a slice into the row. One in which something was timed is slower than it
-// would be, and gives nothing else.
-func (c *cell) add(out *sliceResult, k kind, clock pin.Clock) {
+// would be, and gives nothing else. markBusy marks that slice later.
+func (c *cell) add(out *sliceResult, k kind, clock pin.Clock) (markBusy func()) {
 	if k.respond {
-		c.respond(k.rate, out)
-		return
+		kept := c.respond(k.rate, out)
+		return func() { kept.slice.Busy = true }
 	}
 	if k.sample > 0 {
 		slice := out.slice // on its own: out holds the histograms of all workers
@@ -332,9 +336,15 @@ func (c *cell) add(out *sliceResult, k kind, clock pin.Clock) {
 				c.row.Latencies = append(c.row.Latencies, result.NewLatency(op.String(), h, clock.Nanoseconds))
 			}
 		}
-		return
+		return func() { slice.Busy = true }
 	}
+	index := len(c.row.Slices)
 	c.row.Slices = append(c.row.Slices, out.slice)
+	markBusy = func() {
+		if !c.dropped { // such a row has lost its slices
+			c.row.Slices[index].Busy = true
+		}
+	}
 	c.mostBytes = max(c.mostBytes, out.bytes)
 	c.room = min(c.room, 2*int64(c.mostBytes)) // mapping is most of a slice's overhead
 	c.units += float64(out.units)
@@ -343,7 +353,7 @@ func (c *cell) add(out *sliceResult, k kind, clock pin.Clock) {
 	c.row.GCCycles += int64(out.cycles)
 	c.row.GCPause += out.pause
 	if c.manager == nil {
-		return
+		return markBusy
 	}
 	c.explained.add(out.counters)
 	for _, metric := range out.metrics {
@@ -352,6 +362,7 @@ func (c *cell) add(out *sliceResult, k kind, clock pin.Clock) {
 		}
 		c.metrics[metric.Name] = append(c.metrics[metric.Name], metric.Value)
 	}
+	return markBusy
 }
 
 // finished returns the row as it stands.

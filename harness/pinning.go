@@ -84,6 +84,9 @@ func (m *measurement) replanUnpinned() {
 	m.schedule.done = old.done
 	for i, t := range m.schedule.tasks {
 		if before := begun[t.group[0].row.Name()]; before != nil {
+			for _, c := range before.group {
+				c.precise = t.group[0].precise
+			}
 			m.groups[i], t.group, t.taken, t.overhead = before.group, before.group, before.taken, before.overhead
 		}
 	}

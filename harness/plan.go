@@ -21,6 +21,7 @@ type cell struct {
 	dropped bool                // it could not be measured, or its figures are worth nothing
 	untimed bool                // it has no latency sample
 	typical bool                // see responding
+	precise bool                // see Config.ResponseSamples
 	kept    *sliceRun           // the previous sample, if the load is reusable
 	heavy   bool                // its manager is too large to keep
 
@@ -66,7 +67,7 @@ func plan(cfg *Config) (groups []group) {
 		if headlineOnly {
 			modes = slices.DeleteFunc(slices.Clone(modes), func(m Mode) bool { return !cfg.covers(cfg.headline(), m) })
 		}
-		counts := cfg.Threads
+		counts, precise := cfg.Threads, cfg.ResponseSamples > 0 && (cfg.Weight == nil || i == 0)
 		if n := fixedWorkers(load); n > 0 {
 			counts = []int{n}
 		}
@@ -81,6 +82,7 @@ func plan(cfg *Config) (groups []group) {
 					if cfg.Wanted == nil || cfg.Wanted(v.Name, load.Name(), threads) {
 						c := newCell(load, v.Name, v.New, threads, mode)
 						c.untimed, c.typical = headlineOnly || point, cfg.Into != nil
+						c.precise = precise && mode == cfg.headline() && threads == slices.Max(counts)
 						if cfg.Facts != nil {
 							c.row.Facts = cfg.Facts(load)
 						}

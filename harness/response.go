@@ -108,21 +108,23 @@ type responding struct {
 	slices []*sliceResult
 
 	typical bool // each quantile is the median of the samples, so that one stall of the machine does not decide it
+	precise bool // see Config.ResponseSamples
 }
 
 // respond takes a slice into the row.
-func (c *cell) respond(rate float64, out *sliceResult) {
+func (c *cell) respond(rate float64, out *sliceResult) (kept *sliceResult) {
 	for _, h := range out.responses[1:] {
 		out.responses[0].Merge(h)
 	}
-	kept := &sliceResult{slice: out.slice, responses: slices.Clone(out.responses[:1]), requests: out.requests, unserved: out.unserved}
+	kept = &sliceResult{slice: out.slice, responses: slices.Clone(out.responses[:1]), requests: out.requests, unserved: out.unserved}
 	for _, r := range c.responding {
 		if r.rate == rate {
 			r.slices = append(r.slices, kept)
-			return
+			return kept
 		}
 	}
-	c.responding = append(c.responding, &responding{rate, []*sliceResult{kept}, c.typical})
+	c.responding = append(c.responding, &responding{rate, []*sliceResult{kept}, c.typical, c.precise})
+	return kept
 }
 
 // finished merges the slices that nobody disturbed, or, if there are none, all. It
@@ -157,6 +159,15 @@ func (r *responding) finished(clock pin.Clock) result.Response {
 			times = append(times, clock.Nanoseconds(h.ValueAtQuantile(100*q.Q)))
 		}
 		q.Nanoseconds = stats.Summarize(times).Median
+	}
+	for i := 0; r.precise && i < len(r.slices); i++ {
+		h := r.slices[i].responses[0]
+		l := result.Latency{Op: out.Latency.Op, Count: h.TotalCount(), Max: clock.Nanoseconds(h.Max())}
+		for _, q := range []float64{0.5, 0.99} {
+			ns := clock.Nanoseconds(h.ValueAtQuantile(100 * q))
+			l.Quantiles = append(l.Quantiles, result.Quantile{Q: q, Nanoseconds: ns})
+		}
+		out.Samples = append(out.Samples, l)
 	}
 	return out
 }

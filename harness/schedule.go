@@ -77,9 +77,13 @@ func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 			t.priority = headline
 		}
 		if g.sampled(cfg) {
-			t.extras = cfg.extras()
-			if !cfg.covers(cfg.Modes[0], c.mode) {
-				t.extras = t.extras[:min(len(t.extras), 1)] // no response times
+			switch {
+			case c.precise:
+				t.extras = cfg.extras(cfg.ResponseSamples)
+			case cfg.covers(cfg.Modes[0], c.mode):
+				t.extras = cfg.extras(responseRounds)
+			default:
+				t.extras = cfg.extras(0)
 			}
 		}
 		t.taken = c.rounds
@@ -108,13 +112,13 @@ func (c *Config) headline() Mode {
 	})
 }
 
-// extras lists the samples that follow the rounds, in order.
-func (c *Config) extras() []kind {
+// extras lists the samples that follow the rounds, in order. Each rate gets so many responses.
+func (c *Config) extras(responses int) []kind {
 	kinds := []kind{{sample: sampleEvery}}
 	if c.Paced {
 		kinds[0].sample = 1
 	}
-	for i := 0; i < responseRounds && len(c.Rates) > 0; i++ {
+	for i := 0; i < responses && len(c.Rates) > 0; i++ {
 		for _, rate := range append([]float64{closed}, c.Rates...) {
 			kinds = append(kinds, kind{respond: true, rate: rate})
 		}

@@ -74,6 +74,8 @@ const (
 func (s Slice) Contaminated() string {
 	c := s.Contamination
 	switch {
+	case s.Busy:
+		return "the machine was busy"
 	case c.Moved:
 		return "a worker was moved off its CPU"
 	case c.RunDelay != pin.Unknown && s.lost(Tolerated, c.Own) && c.CoRun < 1-Tolerated:
@@ -117,9 +119,10 @@ func (r *Run) Disturbed(row *Row, samples ...Slice) bool {
 
 // judge counts the samples for [Run.Disturbed]. Workers wait by design if they outnumber the CPUs, if they yield
 // as those of the store do, or if they are unpinned and wake each other. Their waits show external load only
-// if the machine was busy.
+// if the machine was busy, and the samples do not say when.
 func (r *Run) judge(row *Row, samples []Slice) (contaminated, apart int) {
 	cpus, yield := r.Env.CPUs(), row.About().Kind == KindStore
+	busy := r.Busy && !r.About().MarksLoad
 	for _, s := range samples {
 		if s.CPUs == 0 && row.Threads > cpus {
 			s.CPUs = cpus // it stays 0 if the machine is unknown
@@ -128,7 +131,7 @@ func (r *Run) judge(row *Row, samples []Slice) (contaminated, apart int) {
 		if !takeTurns && s.Apart() {
 			apart++
 		}
-		if !r.Busy && (takeTurns || r.Unpinned && !row.Pinned) {
+		if !busy && (takeTurns || r.Unpinned && !row.Pinned) {
 			s.Contamination.RunDelay = pin.Unknown
 		}
 		if s.Contaminated() != "" {

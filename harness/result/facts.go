@@ -55,6 +55,11 @@ type RunFacts struct {
 	Reduces        bool `json:"reduces,omitempty"`         // traces get a reduced form, if a variant needs that
 	PinningChecked bool `json:"pinning_checked,omitempty"` // the harness has looked for variants that pinning slows
 	WorkCurve      bool `json:"work_curve,omitempty"`      // the run is to measure [Stages.Work]
+	// MarksLoad is set if [Slice.Busy] marks the samples that external load has touched. Otherwise
+	// [Stages.Busy] casts doubt on all of them.
+	MarksLoad bool `json:"marks_load,omitempty"`
+	// StoreFirst is set if the store ranks the variants that can run it, even if another variant cannot.
+	StoreFirst bool `json:"store_first,omitempty"`
 	// Swept has the parameters of which the named workloads of the store have several values, such as "ops,work".
 	// Each value is ranked on its own.
 	Swept string `json:"swept,omitempty"`
@@ -68,6 +73,8 @@ type RunFacts struct {
 	OwnVariants bool `json:"own_variants,omitempty"`
 	// Baseline is the variant that the user has named as the base of all speed-ups, or "".
 	Baseline string `json:"baseline,omitempty"`
+	// Excluded has the variants that another file shows to violate the contract, such as that of a saved check.
+	Excluded []string `json:"excluded,omitempty"`
 }
 
 // Procs returns GOMAXPROCS during the measurements. A CPU quota or a choice of CPUs makes it less than that of [Env],

@@ -70,6 +70,9 @@ type Response struct {
 	Latency  Latency `json:"latency"`
 	Slices   []Slice `json:"slices"`            // the samples from which Latency was computed; every request in them was timed
 	Dropped  int     `json:"dropped,omitempty"` // number of samples dropped because of external load
+
+	// Samples has p50 and p99 of each sample, including the dropped ones, if an interval was asked for.
+	Samples []Latency `json:"samples,omitempty"`
 }
 
 // Loop describes how requests were issued: "closed loop", or a rate such as "100000/s".

@@ -151,6 +151,10 @@ type Slice struct {
 	Contamination Contamination `json:"contamination"`
 	CPUs          int           `json:"cpus,omitempty"`   // that the workers shared, if they had less than one each
 	Capped        bool          `json:"capped,omitempty"` // the memory cap ended the window early
+
+	// Busy is set if other processes or the hypervisor took over a fifth of the CPUs around the time of the sample.
+	// See [RunFacts.MarksLoad].
+	Busy bool `json:"busy,omitempty"`
 }
 
 // Rate returns the ops per second of all workers together.

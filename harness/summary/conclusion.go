@@ -42,9 +42,10 @@ func (s *Summary) Recommendation() []string {
 			choice = fmt.Sprintf("With %s, %s lead, but this run is too imprecise to rank them", threads, format.List(winners, "and"))
 		}
 	}
-	if s.Run.Busy {
+	unreliable := slices.ContainsFunc(most.Overall.Cells, func(c Cell) bool { return c.Unreliable })
+	if s.Run.Busy && (unreliable || !s.Run.About().MarksLoad) {
 		choice += " (unreliable: the machine was busy)"
-	} else if slices.ContainsFunc(most.Overall.Cells, func(c Cell) bool { return c.Unreliable }) {
+	} else if unreliable {
 		choice += " (unreliable: threads often waited for a CPU)"
 	}
 	return append([]string{choice + ".", s.lead(most)}, s.exception(winners)...)
