@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"xidlab/harness/explore"
+	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
 )
 
 // outputVerbs are those that show what a command printed, as it printed it.
@@ -59,9 +61,9 @@ func (e *engine) summary(details bool) (value, error) {
 		return value{}, err
 	}
 	if details {
-		return listing(card.Details(), f.path), nil
+		return listing(scorecard.Details(card, format.PageWidth), f.path), nil
 	}
-	return listing(card.Text(false), f.path), nil
+	return listing(scorecard.Text(card, false, format.PageWidth), f.path), nil
 }
 
 func listing(text, from string) value {

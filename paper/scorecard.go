@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"xidlab/internal/format"
-	"xidlab/internal/scorecard"
+	ranking "xidlab/internal/verdict"
 )
 
 // scorecardVerbs are those about the scorecard and the endurance runs.
@@ -19,13 +19,13 @@ var scorecardVerbs = map[string]verb{
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
-func (e *engine) card(step string) (*scorecard.Card, *file, error) {
+func (e *engine) card(step string) (*ranking.Verdict, *file, error) {
 	f, err := e.store.runOf(step)
 	if err != nil {
 		return nil, nil, err
 	}
-	if f.card == nil {
-		f.card = scorecard.New(f.run, nil)
+	if f.card == nil && f.run.Scorecard {
+		f.card = ranking.Decide(f.run)
 	}
 	if f.card == nil {
 		return nil, nil, fmt.Errorf("%s has no scorecard: measure again", f.path)
@@ -34,7 +34,7 @@ func (e *engine) card(step string) (*scorecard.Card, *file, error) {
 }
 
 // ofLine returns the figure that a call names, from those of its variant.
-func (e *engine) ofLine(c *call, step string, figures func(*scorecard.Card, *scorecard.Line) map[string]value) (value, error) {
+func (e *engine) ofLine(c *call, step string, figures func(*ranking.Verdict, *ranking.Line) map[string]value) (value, error) {
 	if err := c.want("a figure", "a variant"); err != nil {
 		return value{}, err
 	}
@@ -59,22 +59,25 @@ func (e *engine) ofLine(c *call, step string, figures func(*scorecard.Card, *sco
 
 func (e *engine) score(c *call, s style) (value, error) {
 	rival, over := c.flag("rival"), c.opt("over")
-	return e.ofLine(c, "scorecard", func(card *scorecard.Card, l *scorecard.Line) map[string]value {
+	return e.ofLine(c, "scorecard", func(card *ranking.Verdict, l *ranking.Line) map[string]value {
 		all := map[string]value{}
-		for setting := range scorecard.Settings {
-			other := card.Line(cmp.Or(over, card.Baseline))
-			if rival {
-				other = card.BestRival(l, setting)
+		for setting, own := range l.Columns {
+			var other *ranking.Figure // the fastest of the lines that the call selects
+			for _, x := range card.Lines {
+				selected := rival && x.Family != l.Family || !rival && x.Variant == cmp.Or(over, card.Baseline)
+				if f := x.Columns[setting]; selected && f != nil && (other == nil || f.Median > other.Median) {
+					other = f
+				}
 			}
-			if other == nil || l.Speedups[setting].N == 0 {
+			if own == nil || other == nil {
 				continue
 			}
-			ratio := l.Over(other, setting).Median
+			ratio := own.Median / other.Median // as a reader gets it from the table
 			v := numValue(ratio, s.number(ratio))
-			if l.Speedups[setting].Unreliable || other.Speedups[setting].Unreliable {
+			if own.Unreliable || other.Unreliable {
 				v.doubt = "threads often waited for a CPU"
 			}
-			all[setting.String()] = v
+			all[setting] = v
 		}
 		return all
 	})
@@ -89,14 +92,14 @@ func (e *engine) swept(c *call, s style) (value, error) {
 	if err != nil {
 		return value{}, err
 	}
-	for _, w := range scorecard.Sweeps(f.run) {
+	for _, w := range ranking.Sweeps(f.run, ranking.Decide(f.run)) {
 		for _, p := range w.Points {
 			x := p.OverBaseline
 			if rival {
 				x = p.OverRival
 			}
 			named := w.Row.Workload+"/"+w.Key+"="+p.Value == c.args[0] && strconv.Itoa(w.Row.Threads) == threads
-			if named && p.Variant == c.args[1] && x.N > 0 {
+			if named && p.Variant == c.args[1] && x != nil {
 				v := numValue(x.Median, s.number(x.Median), f.path)
 				if rate {
 					v = numValue(p.Rate.Median, s.many(p.Rate.Median), f.path)
@@ -120,9 +123,9 @@ func (e *engine) curve(c *call, s style) (value, error) {
 	if err != nil {
 		return value{}, err
 	}
-	curve, _ := card.Curve()
-	for _, p := range curve.Points {
-		if x := p.OverBaseline; p.Variant == c.args[0] && p.Value == work {
+	for _, part := range card.Values {
+		if l := part.Line(c.args[0]); l != nil && l.Speedup != nil && part.Choice.At == "work="+work {
+			x := l.Speedup
 			v := numValue(x.Median, s.number(x.Median), f.path)
 			if low {
 				v = numValue(x.Lo, s.number(x.Lo), f.path)
@@ -139,7 +142,7 @@ func (e *engine) curve(c *call, s style) (value, error) {
 }
 
 func (e *engine) endured(c *call, s style) (value, error) {
-	return e.ofLine(c, "endurance", func(_ *scorecard.Card, l *scorecard.Line) map[string]value {
+	return e.ofLine(c, "endurance", func(_ *ranking.Verdict, l *ranking.Line) map[string]value {
 		x := l.Endurance
 		if x == nil {
 			return nil
@@ -148,10 +151,10 @@ func (e *engine) endured(c *call, s style) (value, error) {
 		all := map[string]value{
 			"goroutines": countValue(x.Goroutines), "length": of(x.Planned*1e9, s.ns),
 			"rate": of(float64(x.Transactions)/x.Seconds, s.many), "max": of(x.Latency.Max, s.ns), "stall": of(x.LongestStall*1e9, s.ns),
-			"heap": of(float64(x.PeakHeap), s.bytes), "resting": of(float64(x.RestingHeap), s.bytes), "steady": numValue(0, l.Verdict()),
+			"heap": of(float64(x.PeakHeap), s.bytes), "resting": of(float64(x.RestingHeap), s.bytes), "steady": numValue(0, string(l.Health())),
 		}
-		if l.Verdict() == scorecard.Steady {
-			all["steady"] = numValue(1, l.Verdict())
+		if l.Health() == ranking.Steady {
+			all["steady"] = numValue(1, string(l.Health()))
 		}
 		if ns, ok := x.Latency.At(0.999); ok {
 			all["tail"] = of(ns, s.ns)

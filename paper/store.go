@@ -15,7 +15,7 @@ import (
 	"xidlab/harness/atomicfile"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
-	"xidlab/internal/scorecard"
+	ranking "xidlab/internal/verdict"
 )
 
 // A store is the results that the texts speak of: runs of one machine, and evidence, which
@@ -34,7 +34,7 @@ type file struct {
 	run      *result.Run
 	evidence *evidence.File
 	lines    []benchmarkLine
-	card     *scorecard.Card // of run, once it was needed
+	card     *ranking.Verdict // of run, once it was needed
 }
 
 // openStore reads every file of the folder, and refuses what has no business there.

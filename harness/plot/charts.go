@@ -14,7 +14,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // Charts returns the plots of a run, for each of the [Kinds] that the run has data for. It ignores
@@ -44,7 +44,7 @@ func (d *drawing) charts() (charts []*Chart) {
 	return charts
 }
 
-// labelModels says in the caption which variants are models, as a plot is shared on its own.
+// labelModels says in the caption which variants are models or have failed, as a plot is shared on its own.
 func (d *drawing) labelModels(c *Chart) {
 	var shown []string
 	for _, v := range variantsOf(d.run) {
@@ -55,6 +55,13 @@ func (d *drawing) labelModels(c *Chart) {
 	for _, sentence := range d.run.Designs.Notes(shown) {
 		c.caveat(sentence)
 	}
+	noteFailed(c, verdict.Only(shown, func(v string) bool { return slices.Contains(verdict.Failed(d.run), v) }))
+}
+
+func noteFailed(c *Chart, variants []string) {
+	if len(variants) > 0 {
+		c.caveat("Not recommended for a violation of the contract: " + format.List(variants, "and") + ".")
+	}
 }
 
 // A drawing is what the charts of a run have in common.
@@ -63,8 +70,8 @@ type drawing struct {
 	looks     map[string]look // by variant
 	workloads []workload
 	page      bool                           // see ForPage
-	sweeps    func() []scorecard.Sweep       // found when first asked for, as that takes its time
-	card      func() *scorecard.Card         // likewise; it may be nil
+	sweeps    func() []verdict.Sweep         // found when first asked for, as that takes its time
+	verdict   func() *verdict.Verdict        // likewise; it may be nil
 	known     map[*result.Row]result.Figures // see figures
 }
 
@@ -76,8 +83,8 @@ type workload struct {
 
 func newDrawing(r *result.Run) *drawing {
 	d := &drawing{run: r, looks: assignLooks(variantsOf(r)), known: map[*result.Row]result.Figures{}}
-	d.card = sync.OnceValue(func() *scorecard.Card { return scorecard.Ranking(r, nil) })
-	d.sweeps = sync.OnceValue(func() []scorecard.Sweep { return scorecard.Sweeps(r) })
+	d.verdict = sync.OnceValue(func() *verdict.Verdict { return verdict.Decide(r) })
+	d.sweeps = sync.OnceValue(func() []verdict.Sweep { return verdict.Sweeps(r, d.verdict()) })
 	for _, row := range r.Comparable() {
 		at := slices.IndexFunc(d.workloads, func(w workload) bool { return w.name == row.Workload })
 		if at < 0 {

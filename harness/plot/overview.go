@@ -7,7 +7,7 @@ import (
 
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // store is the overview of the store stage. As in the scorecard, a finalist has the figures of the final.
@@ -16,8 +16,8 @@ func (d *drawing) store() []*Chart {
 	if s == nil {
 		return nil
 	}
-	card := d.card()
-	if final := summary.New(scorecard.FinalCases(d.run)); final != nil && card != nil && final.Baseline == s.Baseline {
+	card := d.verdict()
+	if final := summary.New(verdict.FinalCases(d.run)); final != nil && card != nil && final.Baseline == s.Baseline {
 		finalists := slices.DeleteFunc(slices.Clone(s.Variants), func(v string) bool {
 			return v == s.Baseline || card.Line(v) == nil || !card.Line(v).InFinal()
 		})

@@ -163,7 +163,7 @@ func TestBarsGrowWithTheAmount(t *testing.T) {
 
 func TestChartsShareOneRanking(t *testing.T) {
 	d := newDrawing(scorecardtest.Run(scorecardtest.Three()...))
-	if card, sweeps := d.card(), d.sweeps(); d.card() != card || &d.sweeps()[0] != &sweeps[0] {
+	if card, sweeps := d.verdict(), d.sweeps(); d.verdict() != card || &d.sweeps()[0] != &sweeps[0] {
 		t.Error("each chart ranks the run again")
 	}
 }

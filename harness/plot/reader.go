@@ -9,7 +9,7 @@ import (
 	"xidlab/internal/format"
 	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // reader draws the throughput and the old versions beside a reader that stays open. The throughput has the same
@@ -67,7 +67,8 @@ func (d *drawing) reader() []*Chart {
 
 // readerHeap draws the memory of the short table, the smallest first.
 func (d *drawing) readerHeap() []*Chart {
-	if d.card() == nil {
+	v := d.verdict().Focus()
+	if v == nil {
 		return nil
 	}
 	mib := func(y float64) string { return plain(y) + " MiB" }
@@ -76,11 +77,11 @@ func (d *drawing) readerHeap() []*Chart {
 		yLabel: "heap growth", grouped: true, bars: largeBars,
 		figure: figure{text: mib, name: "heap growth", fixed: true, order: -1},
 	}
-	for _, s := range d.card().Standings() {
+	for _, s := range v.Standings {
 		if s.Held == nil {
 			continue
 		}
-		if growth, ok := s.Held.Metric(scorecard.HeapGrowth); ok {
+		if growth, ok := s.Held.Metric(verdict.HeapGrowth); ok {
 			mix, reader := splitReader(s.Held)
 			d.addBar(c, s, single(growth, false, ""))
 			c.subtitle = "lower is better (" + join(mix, reader, format.Plural(s.Held.Threads, "worker")) + ")"
@@ -90,6 +91,7 @@ func (d *drawing) readerHeap() []*Chart {
 		slices.SortStableFunc(p.lines, func(a, b line) int { return cmp.Compare(a.points[0].y, b.points[0].y) })
 	}
 	d.caption(c, "Medians of the samples. "+colourNote)
+	noteFailed(c, failedIn(v))
 	return c.dotted("figure")
 }
 
@@ -97,7 +99,7 @@ func isCapped(s result.Slice) bool { return s.Capped }
 
 // splitReader names the workload of a row without its reader and its defaults, and describes that reader.
 func splitReader(row *result.Row) (mix, reader string) {
-	specs := scorecard.WorkloadSpecs(row)
+	specs := verdict.WorkloadSpecs(row)
 	values, _ := parameter.Parse(row.FullName(), specs)
 	switch hold := parameter.Duration.Format(values["hold"]); {
 	case values["hold"] == 0:

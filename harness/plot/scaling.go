@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"xidlab/harness/result"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 const (
@@ -17,11 +17,7 @@ const (
 // scaling draws the store's throughput against its workers, with a panel for each workload. Like the scorecard, it
 // leaves out the variants that violated the contract.
 func (d *drawing) scaling() []*Chart {
-	var failed []string
-	for _, v := range scorecard.Violations(d.run) {
-		failed = append(failed, v.Variant)
-	}
-	store := newDrawing(scorecard.StoreCurve(d.run.Without(failed)))
+	store := newDrawing(verdict.StoreCurve(d.run.Without(verdict.Failed(d.run))))
 	store.looks = d.looks
 	rows := store.rows()
 	if len(most(rows)) == len(rows) { // one count makes no curve

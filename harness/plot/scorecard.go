@@ -1,6 +1,13 @@
 package plot
 
-import "xidlab/internal/scorecard"
+import (
+	"cmp"
+	"strings"
+
+	"xidlab/internal/oltp"
+	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
+)
 
 // speedups is the figure of a chart of throughput ratios.
 func speedups(over string) figure {
@@ -9,36 +16,45 @@ func speedups(over string) figure {
 
 // scorecard draws the short table: each variant's deciding figure over that of the baseline. It needs two variants.
 func (d *drawing) scorecard() []*Chart {
-	card := d.card()
-	if card == nil {
+	v := d.verdict().Focus()
+	if v == nil {
 		return nil
 	}
 	c := &Chart{
-		Name: "scorecard", title: "Speed-up over " + card.Baseline, subtitle: "throughput ratio; higher is better",
-		yLabel: "speed-up over " + card.Baseline, grouped: true, bars: largeBars, figure: speedups(card.Baseline),
+		Name: "scorecard", title: "Speed-up over " + v.Baseline, subtitle: "throughput ratio; higher is better",
+		yLabel: "speed-up over " + v.Baseline, grouped: true, bars: largeBars, figure: speedups(v.Baseline),
 	}
-	for _, s := range card.Standings() {
-		pt := single(s.Speedup.Median, s.Speedup.Unreliable, "")
-		if !s.Speedup.Short() {
-			pt.lo, pt.hi = s.Speedup.Lo, s.Speedup.Hi
-		}
-		if s.Speedup.N > 0 {
-			d.addBar(c, s, pt)
+	if v.Gain != nil {
+		c.subtitle = "throughput ratio " + scorecard.Conditions(v.Gain) + "; higher is better"
+	}
+	for _, l := range v.Standings {
+		if f := l.Speedup; f != nil {
+			pt := single(f.Median, f.Unreliable, "")
+			if !f.Short() {
+				pt.lo, pt.hi = f.Lo, f.Hi
+			}
+			d.addBar(c, l, pt)
 		}
 	}
 	if len(firstLines(c.panels)) < 2 {
 		return nil
 	}
 	d.caption(c, "Whiskers: 95 % confidence interval, if there are enough samples. "+colourNote)
-	c.caveat(card.Scope())
+	c.caveat(scorecard.Headline(v))
+	c.caveat(strings.TrimSpace(scorecard.Caption(v) + " " + scorecard.ShortTable(v).Legend))
+	noteFailed(c, failedIn(v))
 	return c.dotted("figure")
+}
+
+func failedIn(v *verdict.Verdict) []string {
+	return verdict.Names(verdict.Only(v.Lines, func(l *verdict.Line) bool { return l.Failed }))
 }
 
 const colourNote = "Only the choice and your designs have a colour."
 
-func (d *drawing) addBar(c *Chart, s scorecard.Standing, pt point) {
-	if s.Objection() != "" {
-		pt.note = s.Verdict()
+func (d *drawing) addBar(c *Chart, s *verdict.Line, pt point) {
+	if !s.Eligible() {
+		pt.note = string(s.Health())
 	} else if d.run.Designs.Of(s.Variant).Models != "" {
 		pt.note = "model"
 	}
@@ -46,27 +62,51 @@ func (d *drawing) addBar(c *Chart, s scorecard.Standing, pt point) {
 	c.line("", s.Variant, d.looks[s.Variant]).grey = !s.Marked
 }
 
-// workCurve draws the speed-ups of the verdict against the added work, in one low panel.
+const mostCurves = 4 // more lines would hide each other
+
+// workCurve draws the speed-ups of the verdict against the added work, in one low panel. The choice and the user's
+// designs come first.
 func (d *drawing) workCurve() []*Chart {
-	if d.card() == nil {
+	v := d.verdict()
+	if v == nil || v.Swept {
 		return nil
 	}
-	w, cases := d.card().Curve()
-	if len(w.Points) == 0 {
+	w := verdict.Sweep{Key: oltp.WorkKey, About: "CPU time added to each transaction", Baseline: v.Baseline}
+	marked := verdict.Only(v.Standings, func(l *verdict.Line) bool { return l.Marked })
+	lines := map[string]bool{}
+	for _, l := range append(marked, verdict.Only(v.Standings, func(l *verdict.Line) bool { return !l.Marked })...) {
+		for _, part := range v.Values {
+			f := v.At(part, l)
+			if f != nil && l.Variant != v.Baseline && (len(lines) < mostCurves || lines[l.Variant]) {
+				value, _ := f.Cases[0].Param(oltp.WorkKey)
+				w.Points = append(w.Points,
+					verdict.Point{Variant: l.Variant, Line: l.Variant, Value: cmp.Or(value, "0"), OverBaseline: f})
+				w.Row, lines[l.Variant] = f.Cases[len(f.Cases)-1], true
+			}
+		}
+	}
+	if len(lines) == 0 {
 		return nil
 	}
-	w.About = "CPU time added to each transaction"
+	for _, row := range v.Run.Work {
+		percent, _ := row.Metric("write-conflicts-percent")
+		w.Conflicts = max(w.Conflicts, percent)
+	}
 	c := &Chart{
 		Name: "sweep-work-mean", title: "Speed-up by transaction time", yLabel: "over " + w.Baseline,
 		figure: speedups(w.Baseline), low: true,
 	}
-	charts := d.fillSweeps(c, []scorecard.Sweep{w}, "paired samples", func(p scorecard.Point) (point, int) {
+	charts := d.fillSweeps(c, []verdict.Sweep{w}, "paired samples", func(p verdict.Point) (point, int) {
 		return speedupPoint(p.OverBaseline)
 	})
-	c.subtitle = "throughput over that of " + w.Baseline + " (mean of " + cases + ")"
+	c.subtitle = "throughput over that of " + w.Baseline + " (mean of " + w.Row.Workload + " on " +
+		scorecard.Threads(w.Points[0].OverBaseline.Scope, "worker") + ")"
 	return charts
 }
 
-func speedupPoint(x scorecard.Speedup) (pt point, samples int) {
-	return point{y: x.Median, lo: x.Lo, hi: x.Hi, hollow: x.Unreliable}, x.N
+func speedupPoint(f *verdict.Figure) (pt point, samples int) {
+	if f == nil {
+		return point{}, 0
+	}
+	return point{y: f.Median, lo: f.Lo, hi: f.Hi, hollow: f.Unreliable}, f.N
 }

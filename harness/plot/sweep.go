@@ -9,6 +9,7 @@ import (
 	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // sweep draws the throughput and the speed-ups against each parameter that has several values. The kind cost
@@ -36,14 +37,14 @@ func (d *drawing) length() []*Chart {
 	return d.sweepSpeedups("ops", "length", "transaction length", "throughput ratio in the store")
 }
 
-func (d *drawing) sweepsOf(key string) []scorecard.Sweep {
-	return slices.DeleteFunc(slices.Clone(d.sweeps()), func(w scorecard.Sweep) bool { return w.Key != key })
+func (d *drawing) sweepsOf(key string) []verdict.Sweep {
+	return slices.DeleteFunc(slices.Clone(d.sweeps()), func(w verdict.Sweep) bool { return w.Key != key })
 }
 
 func (d *drawing) sweepRates(key, name string) []*Chart {
 	sweeps := d.sweepsOf(key)
 	counted := unit(sweeps[0].Row)
-	if slices.ContainsFunc(sweeps, func(w scorecard.Sweep) bool { return unit(w.Row) != counted }) {
+	if slices.ContainsFunc(sweeps, func(w verdict.Sweep) bool { return unit(w.Row) != counted }) {
 		counted = "op"
 	}
 	counted = "million " + counted + "s per second"
@@ -53,14 +54,14 @@ func (d *drawing) sweepRates(key, name string) []*Chart {
 	}
 	var peaks []float64
 	for _, w := range sweeps {
-		byRate := func(a, b scorecard.Point) int { return cmp.Compare(a.Rate.Median, b.Rate.Median) }
+		byRate := func(a, b verdict.Point) int { return cmp.Compare(a.Rate.Median, b.Rate.Median) }
 		peaks = append(peaks, slices.MaxFunc(w.Points, byRate).Rate.Median)
 	}
 	c.figure.log = slices.Max(peaks) > 5*slices.Min(peaks) // the panels share their axis
-	return d.fillSweeps(c, sweeps, "samples", func(p scorecard.Point) (point, int) {
+	return d.fillSweeps(c, sweeps, "samples", func(p verdict.Point) (point, int) {
 		const mega = 1e6
 		x := p.Rate
-		return point{y: x.Median / mega, lo: x.Lo / mega, hi: x.Hi / mega, hollow: p.OverBaseline.Unreliable}, x.N
+		return point{y: x.Median / mega, lo: x.Lo / mega, hi: x.Hi / mega, hollow: p.Unreliable}, x.N
 	})
 }
 
@@ -70,16 +71,16 @@ func (d *drawing) sweepSpeedups(key, name, by, subtitle string) []*Chart {
 	if len(sweeps) == 0 {
 		return nil
 	}
-	chart := func(suffix, over string, speedup func(scorecard.Point) (scorecard.Speedup, string)) []*Chart {
+	chart := func(suffix, over string, speedup func(verdict.Point) (*verdict.Figure, string)) []*Chart {
 		c := &Chart{
 			Name: name + suffix, title: "Speed-up over " + over + " by " + by, subtitle: subtitle + "; higher is better",
 			yLabel: "speed-up", figure: speedups(over),
 		}
 		c.figure.name = c.yLabel
-		return d.fillSweeps(c, sweeps, "paired samples", func(p scorecard.Point) (point, int) {
+		return d.fillSweeps(c, sweeps, "paired samples", func(p verdict.Point) (point, int) {
 			x, other := speedup(p)
 			if other == p.Variant && (!sweeps[0].OfVariant || p.Value == "") { // the rule at 1 stands for it
-				x.N = 0
+				x = nil
 			}
 			return speedupPoint(x)
 		})
@@ -91,21 +92,21 @@ func (d *drawing) sweepSpeedups(key, name, by, subtitle string) []*Chart {
 			label = p.Line + "/" + key + "=" + p.Value // with its default, to tell it from its line
 		}
 	}
-	charts := chart("-baseline", label, func(p scorecard.Point) (scorecard.Speedup, string) {
+	charts := chart("-baseline", label, func(p verdict.Point) (*verdict.Figure, string) {
 		return p.OverBaseline, baseline
 	})
 	if sweeps[0].OfVariant { // the best rival of the other designs would not follow the axis
 		return charts
 	}
-	rivals := chart("-rival", sweeps[0].Points[0].Rival, func(p scorecard.Point) (scorecard.Speedup, string) {
+	rivals := chart("-rival", sweeps[0].Points[0].Rival, func(p verdict.Point) (*verdict.Figure, string) {
 		return p.OverRival, p.Rival
 	})
 	return append(rivals, charts...)
 }
 
 // fillSweeps gives c a panel for each sweep. at returns a point without its x, and the number of its samples.
-func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string,
-	at func(scorecard.Point) (point, int)) []*Chart {
+func (d *drawing) fillSweeps(c *Chart, sweeps []verdict.Sweep, samples string,
+	at func(verdict.Point) (point, int)) []*Chart {
 	x, looks := newValueAxis(sweeps), d.lineLooks(sweeps)
 	var counts []int
 	level, threads := "", 0
@@ -137,13 +138,13 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string,
 	c.ticksAtPoints(func(place float64) string { return x.values[slices.Index(x.places, place)] })
 	d.caption(c, medianOf(slices.Min(counts), slices.Max(counts), samples)+conflicts(sweeps)+level+x.note)
 	if sweeps[0].Key == oltp.WorkKey && !sweeps[0].OfVariant {
-		c.caveat(scorecard.CPULimit(d.run, threads))
+		c.caveat(scorecard.CPULimit(verdict.BusyCPUs(d.run, threads)))
 	}
 	return []*Chart{c}
 }
 
 // lineLooks returns the looks of lines that may join several variants.
-func (d *drawing) lineLooks(sweeps []scorecard.Sweep) map[string]look {
+func (d *drawing) lineLooks(sweeps []verdict.Sweep) map[string]look {
 	if !sweeps[0].OfVariant {
 		return d.looks
 	}
@@ -168,13 +169,13 @@ func (d *drawing) lineLooks(sweeps []scorecard.Sweep) map[string]look {
 	return of
 }
 
-func onStore(w scorecard.Sweep) bool { return w.Row.About().Kind.OnStore() }
+func onStore(w verdict.Sweep) bool { return w.Row.About().Kind.OnStore() }
 
 // sweepTitle has each parameter that any of the sweeps names, so that a default appears beside the other values.
-func sweepTitle(w scorecard.Sweep, all []scorecard.Sweep) string {
+func sweepTitle(w verdict.Sweep, all []verdict.Sweep) string {
 	parts := []string{w.Row.Workload}
 	for _, key := range parameter.Keys(w.Conditions) {
-		names := func(other scorecard.Sweep) bool { _, ok := other.Row.Param(key); return ok }
+		names := func(other verdict.Sweep) bool { _, ok := other.Row.Param(key); return ok }
 		if _, value := parameter.Cut(w.Conditions, key); key != workers && slices.ContainsFunc(all, names) {
 			parts = append(parts, key+"="+value)
 		}
@@ -188,11 +189,11 @@ func sweepTitle(w scorecard.Sweep, all []scorecard.Sweep) string {
 	return join(append(parts, threads, w.Row.Mode())...)
 }
 
-func conflicts(sweeps []scorecard.Sweep) string {
+func conflicts(sweeps []verdict.Sweep) string {
 	if !slices.ContainsFunc(sweeps, onStore) {
 		return ""
 	}
-	w := slices.MaxFunc(sweeps, func(a, b scorecard.Sweep) int { return cmp.Compare(a.Conflicts, b.Conflicts) })
+	w := slices.MaxFunc(sweeps, func(a, b verdict.Sweep) int { return cmp.Compare(a.Conflicts, b.Conflicts) })
 	return " Only commits count. Up to " + format.Significant(w.Conflicts, 2) + " % of the transactions of " +
 		w.Row.Workload + " end in a write conflict."
 }

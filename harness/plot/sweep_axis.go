@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"xidlab/internal/parameter"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // A valueAxis has a place for each value of a parameter.
@@ -19,7 +19,7 @@ type valueAxis struct {
 
 // newValueAxis is logarithmic for positive numbers with a wide range, and linear for other numbers. It spaces the
 // values evenly if they are words, or if two numbers would be too close for their labels.
-func newValueAxis(sweeps []scorecard.Sweep) (a valueAxis) {
+func newValueAxis(sweeps []verdict.Sweep) (a valueAxis) {
 	for _, w := range sweeps {
 		a.values = append(a.values, w.Values()...)
 	}

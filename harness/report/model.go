@@ -32,11 +32,11 @@ type Options struct {
 	Only []string
 }
 
-// New builds a report from the result files of one machine.
-func New(files []File, o Options) (*Report, error) {
-	if err := oneMachine(files); err != nil {
-		return nil, err
-	}
+// Excluded returns the variants that any of the files shows to violate the contract, unless a newer one clears them.
+// It is [Report.Excluded] without the cost of a report.
+func Excluded(files []File) []string { return newModel(files).failed() }
+
+func newModel(files []File) *model {
 	m := &model{files: slices.Clone(files), charts: map[*result.Run][]*plot.Chart{}}
 	slices.SortStableFunc(m.files, func(a, b File) int { return b.origin().Started.Compare(a.origin().Started) })
 	for _, f := range m.files {
@@ -50,6 +50,15 @@ func New(files []File, o Options) (*Report, error) {
 	}
 	m.runs = byRelevance(m.runs)
 	m.verdicts = collectVerdicts(m.files, m.designs())
+	return m
+}
+
+// New builds a report from the result files of one machine.
+func New(files []File, o Options) (*Report, error) {
+	if err := oneMachine(files); err != nil {
+		return nil, err
+	}
+	m := newModel(files)
 	m.name(o.Variants)
 	r := &Report{
 		Title: "Which snapshot manager?", Subtitle: m.subtitle(), Variants: m.variantNames(),

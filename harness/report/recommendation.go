@@ -10,6 +10,7 @@ import (
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // recommend fills the first screen from the main run.
@@ -20,10 +21,16 @@ func (m *model) recommend(r *Report, only []string) {
 	if r.Excluded = failed; len(failed) > 0 {
 		sentences = append(sentences, exclusion(failed))
 	}
+	for i, f := range m.files { // every plot gets the same exclusions
+		if k := slices.Index(m.runs, f.Run); k >= 0 {
+			m.runs[k] = verdict.Excluding(f.Run, failed)
+			m.files[i].Run = m.runs[k]
+		}
+	}
 	if len(m.runs) == 0 {
 		sentences = append(sentences, "No recommendation: these files compare no workloads; measure them with xbench run.")
-	} else if card := scorecard.Ranking(m.runs[0], failed); card != nil {
-		sentences, caveats = card.Recommendation(), card.Warnings()
+	} else if card := verdict.Decide(m.runs[0]); card != nil {
+		sentences, caveats = scorecard.Recommendation(card), scorecard.Warnings(card)
 		if others := slices.DeleteFunc(slices.Clone(failed), func(v string) bool { return card.Line(v) != nil }); len(others) > 0 {
 			caveats = append(caveats, exclusion(others))
 		}

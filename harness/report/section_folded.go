@@ -6,7 +6,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/oltp"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 func (m *model) otherRuns() *Section {
@@ -88,7 +88,7 @@ func (m *model) glossary() *Section {
 	}
 	seen := map[string]bool{}
 	for _, r := range m.runs {
-		for _, row := range slices.Concat(r.Measured(), scorecard.StoreCases(r).Measured()) {
+		for _, row := range slices.Concat(r.Measured(), verdict.StoreCases(r).Measured()) {
 			name := row.FullName()
 			if seen[name] {
 				continue

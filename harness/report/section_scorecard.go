@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // An opening is the part of a report that only a run with a ranking has.
@@ -27,8 +28,8 @@ func (r *Report) firstPlots() (lead, beside *Figure) {
 }
 
 // openWith gives r the tables and the plots of the main run's verdict.
-func (m *model) openWith(card *scorecard.Card, r *Report) {
-	run, o := m.runs[0].Without(r.Excluded), &r.opening
+func (m *model) openWith(v *verdict.Verdict, r *Report) {
+	run, o := m.runs[0], &r.opening
 	first := func(names ...string) *Figure {
 		for _, name := range names {
 			if plots := m.figuresOf(run, name); len(plots) > 0 {
@@ -37,50 +38,49 @@ func (m *model) openWith(card *scorecard.Card, r *Report) {
 		}
 		return nil
 	}
-	r.Overview, r.Slide, o.Limits = m.overview(run), first("scorecard"), literals(card.Limits())
+	r.Overview, r.Slide = m.overview(run.Without(r.Excluded)), first("scorecard")
+	o.Limits = literals(scorecard.Limits(v))
 	o.memory, o.work = first("reader-heap"), first("sweep-work-mean")
-	if key, _, _ := strings.Cut(run.About().Swept, ","); card.Swept() {
+	if key, _, _ := strings.Cut(run.About().Swept, ","); v.Swept {
 		o.sweep = first("sweep-"+key+"-baseline", when(key == "ops", "length-baseline"))
 	}
-	if heads, rows := card.Table(); rows != nil {
-		var variants []string
-		for _, s := range card.Standings() {
-			variants, o.Hollow = append(variants, s.Variant), o.Hollow || s.Speedup.Unreliable
-		}
-		o.Table = variantTable(literal(cmp.Or(card.Scope(), "Nothing was measured.")), heads, variants, rows)
-		if text := card.Disclaimer(); text != "" {
+	if t := scorecard.ShortTable(v); t != nil {
+		o.Hollow = slices.ContainsFunc(t.Lines, func(l *verdict.Line) bool {
+			return l.Speedup != nil && l.Speedup.Unreliable
+		})
+		o.Table = variantTable(literal(cmp.Or(strings.TrimSpace(t.Caption+" "+t.Legend), "Nothing was measured.")), t)
+		if text := scorecard.Disclaimer(v); text != "" {
 			o.Table.Notes = []Text{literal(text)}
 		}
 	} else {
-		o.Disclaimer = literal(card.Disclaimer())
+		o.Disclaimer = literal(scorecard.Disclaimer(v))
 	}
-	if run.Scorecard {
-		var variants []string
-		var rows [][]string
-		for _, l := range card.Lines {
-			variants, rows = append(variants, l.Variant), append(rows, card.Cells(l))
-		}
-		ratios, rest := card.Title()
-		r.Scorecard = variantTable("**"+literal(ratios)+"** "+literal(rest), card.Heads(), variants, rows)
-		r.Scorecard.Notes = []Text{literal(card.Legend())}
+	if t := scorecard.WholeTable(v); t != nil {
+		r.Scorecard = variantTable("**"+literal(t.Title)+"** "+literal(t.Caption), t)
+		r.Scorecard.Notes = []Text{literal(t.Legend)}
 	}
 }
 
+var statusMarks = map[verdict.Status]Mark{
+	verdict.Passed: Good, verdict.Steady: Good, verdict.Undecided: Doubtful, verdict.Vacuous: Doubtful,
+	verdict.Grows: Bad, verdict.Stalls: Bad, verdict.Violated: Bad,
+}
+
 // variantTable returns a table with a row for each variant.
-func variantTable(caption Text, heads, variants []string, rows [][]string) *Table {
+func variantTable(caption Text, of *scorecard.Table) *Table {
 	t := &Table{Caption: caption}
-	t.column(heads[0])
-	for _, head := range heads[1:] {
-		t.figures(string(literal(head)))
+	t.column(of.Columns[0].Head)
+	for _, c := range of.Columns[1:] {
+		t.figures(string(literal(c.Head)))
 	}
-	marks := map[string]Mark{
-		scorecard.Passed: Good, scorecard.Steady: Good, scorecard.Undecided: Doubtful,
-		scorecard.Grows: Bad, scorecard.Stalls: Bad, scorecard.Violated: Bad,
-	}
-	for i, cells := range rows {
-		row := Row{Variant: variants[i], Group: true, Cells: plain(code(cells[0]))}
-		for _, text := range cells[1:] {
-			row.Cells = append(row.Cells, Cell{literal(text), marks[text]})
+	for _, l := range of.Lines {
+		row := Row{Variant: l.Variant, Group: true, Cells: plain(code(of.Columns[0].Cell(l)))}
+		for _, c := range of.Columns[1:] {
+			cell := Cell{Text: literal(c.Cell(l))}
+			if c.Status != nil {
+				cell.Mark = statusMarks[c.Status(l)]
+			}
+			row.Cells = append(row.Cells, cell)
 		}
 		t.Rows = append(t.Rows, row)
 	}
@@ -100,11 +100,11 @@ func (m *model) store() *Section {
 	}
 	s := m.measuredSection("store", "In a store", "xbench run", about, m.figures("store", "length"))
 	if len(m.runs) > 0 {
-		s.add(fits(scorecard.StoreCurve(m.runs[0].Without(m.failed())))...)
+		s.add(fits(verdict.StoreCurve(m.runs[0].Without(m.failed())))...)
 	}
 	stores := &model{variants: m.variants}
 	for _, r := range m.runs {
-		store := scorecard.StoreCases(r)
+		store := verdict.StoreCases(r)
 		if !slices.ContainsFunc(store.Variants(), func(v string) bool { return !slices.Contains(m.variantNames(), v) }) {
 			stores.runs = append(stores.runs, store)
 		}

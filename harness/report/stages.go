@@ -5,6 +5,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // shortPasses returns the verdicts of the checks that r passed with the code in designs.
@@ -23,11 +24,11 @@ func shortPasses(r *result.Run, designs result.Designs) map[string]Cell {
 
 // openViolations returns the violations of a run's check and endurance runs that no newer file
 // has resolved. A short run can miss a race, so it resolves one only if the code has changed.
-func openViolations(f File, newer []File) []scorecard.Violation {
+func openViolations(f File, newer []File) []verdict.Violation {
 	if f.Run == nil {
 		return nil
 	}
-	return slices.DeleteFunc(scorecard.Violations(&result.Run{Stages: f.Run.Stages}), func(v scorecard.Violation) bool {
+	return slices.DeleteFunc(verdict.Violations(&result.Run{Stages: f.Run.Stages}), func(v verdict.Violation) bool {
 		return slices.ContainsFunc(newer, func(n File) bool {
 			if n.Run == nil {
 				return n.Evidence.Check != nil && verdicts(n.Evidence)[v.Variant].Mark == Good
@@ -35,6 +36,16 @@ func openViolations(f File, newer []File) []scorecard.Violation {
 			changed := n.Run.Xbench != f.Run.Xbench || f.Run.Designs.Changed(n.Run.Designs, v.Variant)
 			return changed && shortPasses(n.Run, n.Run.Designs)[v.Variant].Mark == Good
 		})
+	})
+}
+
+// openExclusions returns the variants that a run has excluded for another file, and that no newer file has checked.
+func openExclusions(f File, newer []File) []string {
+	if f.Run == nil {
+		return nil
+	}
+	return verdict.Only(f.Run.About().Excluded, func(variant string) bool {
+		return !slices.ContainsFunc(newer, func(n File) bool { return verdicts(n.Evidence)[variant].Text != "" })
 	})
 }
 
@@ -57,7 +68,7 @@ func (m *model) otherObjections() (sentences []string) {
 	named := map[string]bool{}
 	for i, r := range m.runs {
 		for k, e := range r.Endurance {
-			objection := (&scorecard.Line{Endurance: &r.Endurance[k]}).Objection()
+			objection := scorecard.Objection(&verdict.Line{Endurance: &r.Endurance[k]})
 			if objection == "" || named[e.Variant] || r.Designs.Changed(m.designs(), e.Variant) {
 				continue
 			}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"xidlab/harness/result"
-	"xidlab/internal/scorecard"
 	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/verdict"
 )
 
 func TestOpensWithScorecard(t *testing.T) {
@@ -65,7 +65,7 @@ func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 			for _, row := range run.Store {
 				row.Params = append(slices.Clone(row.Params), result.Param{Key: key, Value: value})
 				if key == "hold" {
-					row.Metrics = []result.Metric{{Name: scorecard.HeapGrowth, Value: 9}, {Name: "retained-versions"}}
+					row.Metrics = []result.Metric{{Name: verdict.HeapGrowth, Value: 9}, {Name: "retained-versions"}}
 				}
 				run.Work = append(run.Work, row)
 			}

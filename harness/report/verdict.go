@@ -231,6 +231,14 @@ func collectVerdicts(files []File, designs result.Designs) map[string]map[string
 			put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench run: " + x.Text), Bad})
 		}
 	}
+	for i, f := range files {
+		for _, variant := range openExclusions(f, files[:i]) {
+			known := slices.Collect(maps.Values(all[variant]))
+			if !slices.ContainsFunc(known, func(c Cell) bool { return c.Mark == Bad }) {
+				put(variant, evidence.KindCheck, Cell{"violation in a check that was saved beside the run", Bad})
+			}
+		}
+	}
 	for _, f := range files { // last, so that a full check takes precedence
 		for subject, c := range shortPasses(f.Run, designs) {
 			if all[subject][evidence.KindCheck].Mark == Doubtful {

@@ -26,8 +26,16 @@ func Wrap(text string, fits func(i int, line string) bool) (lines []string) {
 // Paragraph wraps text at 100 columns. The first line starts with label and the
 // others with indent spaces.
 func Paragraph(label string, indent int, text string) string {
+	return Within(PageWidth, label, indent, text)
+}
+
+// PageWidth is the number of columns of a text whose terminal is not known.
+const PageWidth = 100
+
+// Within is like [Paragraph], for this many columns.
+func Within(width int, label string, indent int, text string) string {
 	margins := [2]int{Width(label), indent}
-	lines := Wrap(text, func(i int, line string) bool { return margins[min(i, 1)]+Width(line) <= 100 })
+	lines := Wrap(text, func(i int, line string) bool { return margins[min(i, 1)]+Width(line) <= width })
 	return label + strings.Join(lines, "\n"+strings.Repeat(" ", indent)) + "\n"
 }
 

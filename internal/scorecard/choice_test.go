@@ -11,17 +11,19 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/test/mutationtest"
 	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/verdict"
 )
 
 var runMutants = flag.Bool("mutants", false, "run the tests against each mutant of the ranking")
 
 // TestMutants checks that every edit applies. With -mutants, the tests must kill each.
 func TestMutants(t *testing.T) {
-	for dir, edits := range map[string]string{".": "scorecard.mutants", "../rank": "rank.mutants"} {
+	for dir, edits := range map[string]string{"../verdict": "verdict.mutants", "../rank": "rank.mutants"} {
 		if p := mutationtest.Mutate(t, dir, edits); len(p.Mutants) == 0 {
 			t.Errorf("%s has no mutants", edits)
 		} else if *runMutants {
-			p.Kill(t, "Test([^MN].*)") // neither this test nor the slow TestNoisyContests
+			p.Kill(t, "Test([^MN].*|No[^i].*|Ne.*)",
+				"-test.failfast") // neither this test nor the slow TestNoisyContests
 		}
 	}
 }
@@ -76,7 +78,7 @@ func namedRun(text string) *result.Run {
 	return r
 }
 
-func answer(r *result.Run) string { return strings.Join(Ranking(r, nil).Recommendation(), " ") }
+func answer(r *result.Run) string { return strings.Join(Recommendation(verdict.Decide(r)), " ") }
 
 // says checks the parts of a text that are separated by "|". A part that starts with "!" must be absent.
 func says(t *testing.T, text, parts string) {
@@ -139,13 +141,14 @@ func TestClauses(t *testing.T) {
 func TestTheUsersWorkloadsDecide(t *testing.T) {
 	for name, c := range map[string]struct{ rows, want string }{
 		"the highest thread count": {"a 1 rwmutex=9 epoch=1; a 2 rwmutex=1 epoch=2",
-			"Choose epoch: it has 2.00× the throughput of rwmutex on a at 2 threads.|!At worst|!leaves out"},
+			"Choose epoch: it has 2.00× the throughput of rwmutex on a at 2 threads on 2 CPUs.|!At worst|!leaves out|" +
+				"On a with 1 thread, epoch has 0.11× the throughput of rwmutex."},
 		"each number of workers": {"mix/workers=8 8 rwmutex=1 epoch=1; mix/reads=9 2 rwmutex=1 epoch=4",
 			"2.00× the throughput of rwmutex on mix/workers=8 and mix/reads=9 at 8 and 2 threads|" +
-				"At worst, epoch has 1.00× the throughput of rwmutex (mix/workers=8 on 8 workers)."},
+				"At worst in the ranking, epoch has 1.00× the throughput of rwmutex (mix/workers=8, 8 workers)."},
 		"equal weights": {"a 2 rwmutex=1 epoch=4; b 2 rwmutex=1 epoch=4; log 2 rwmutex=8 epoch=1",
-			"Choose epoch: it has 1.26× the throughput of rwmutex in the mean of 3 workloads at 2 threads.|" +
-				"At worst, epoch has 0.12× the throughput of rwmutex (log)."},
+			"Choose epoch: it has 1.26× the throughput of rwmutex in the mean of 3 workloads at 2 threads on 2 CPUs.|" +
+				"At worst in the ranking, epoch has 0.12× the throughput of rwmutex (log, 2 threads)."},
 		"a family counts once": {"a/n=1 2 rwmutex=1 epoch=2; a/n=2 2 rwmutex=1 epoch=2; b 2 rwmutex=3 epoch=1",
 			"Choose rwmutex"},
 		"the store comes first": {"a 2 rwmutex=9 epoch=1; mix 2 rwmutex=1 epoch=2 hekaton=3",
@@ -171,9 +174,9 @@ func TestTheUsersMixReplacesTheStoreStage(t *testing.T) {
 
 func TestTheWorstCaseCoversTheTable(t *testing.T) {
 	for trace, want := range map[string]string{
-		"1":   "At worst, epoch has 0.98× the throughput of sharded (mix on 256 workers), and 0.50× on the trace.",
-		"0.5": "(mix on 256 workers), and 0.25× on the trace.",
-		"2":   "0.98× the throughput of sharded (mix on 256 workers).|!on the trace",
+		"1":   "At worst in the store, epoch has 0.98× the throughput of sharded (mix, 256 workers).",
+		"0.5": "(mix, 256 workers). On log, epoch has 0.25× that of sharded.",
+		"2":   "0.98× the throughput of sharded (mix, 256 workers).|!On log",
 	} {
 		r := namedRun("log 2 rwmutex=1 sharded=2 epoch=" + trace)
 		r.Scorecard, r.Facts.Named = true, false
@@ -188,9 +191,11 @@ func TestRatiosFollowTheTable(t *testing.T) {
 	for _, text := range []string{"a" + speeds, "mix" + speeds, "a" + speeds + "; log" + speeds} {
 		r := namedRun(text)
 		for _, r.Scorecard = range []bool{false, true} {
-			says(t, answer(r), "Choose epoch or sharded: epoch has 4.00×|!1.00×")
+			says(t, answer(r), "Choose epoch or sharded: epoch has 4.00×|!2.00×")
 		}
 	}
+	// A ratio in a sentence is that of the paired samples.
+	says(t, answer(namedRun("a"+speeds+"; log"+speeds)), "epoch has 1.00× the throughput of sharded (a, 2 threads)")
 	r := namedRun("a 2 rwmutex=1") // the column of the store stage follows the ratios between the variants
 	r.Scorecard, r.Store = true, rows("mix"+speeds)
 	says(t, flatText(r), "epoch 4.00±|sharded 4.00±|!2.00±")
@@ -203,7 +208,7 @@ func TestStoredRunsKeepTheirRules(t *testing.T) {
 	r := namedRun("short 2 rwmutex=1 epoch=2 hekaton=2.06,2.12,2.22")
 	r.Scorecard, r.Facts = true, nil
 	says(t, answer(r), "Choose hekaton")
-	if r.Scorecard, r.RanksByStore = false, false; Ranking(r, nil) != nil {
+	if r.Scorecard, r.RanksByStore = false, false; verdict.Decide(r) != nil {
 		t.Error("package summary no longer ranks a stored run without a scorecard")
 	}
 }
@@ -232,7 +237,7 @@ func TestFinalistsClauses(t *testing.T) {
 	} {
 		r := namedRun("x 2 rwmutex=1 " + speeds)
 		r.Scorecard, r.Store = true, rows("mix 2 rwmutex=1 "+speeds)
-		if got := Finalists(r); !slices.Equal(got, strings.Fields("rwmutex "+want)) {
+		if got := verdict.Finalists(r); !slices.Equal(got, strings.Fields("rwmutex "+want)) {
 			t.Errorf("%s: the finalists are %v, want rwmutex %s", speeds, got, want)
 		}
 	}

@@ -9,8 +9,10 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/harness/stats"
 	"xidlab/harness/summary"
 	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/verdict"
 )
 
 type speeds map[string]float64
@@ -41,12 +43,12 @@ func contest(changed speeds, noise float64, seed uint64) *result.Run {
 		return rows
 	}
 	r.RanksByStore, r.Store = true, sample(r.Variants(), 6)
-	r.Final = sample(Finalists(r), 25)
+	r.Final = sample(verdict.Finalists(r), 25)
 	return r
 }
 
 func flatText(r *result.Run, failed ...string) string {
-	return strings.Join(strings.Fields(Ranking(r, failed).Text(true)), " ")
+	return strings.Join(strings.Fields(Text(verdict.Decide(verdict.Excluding(r, failed)), true, 100)), " ")
 }
 
 func TestStoreDecides(t *testing.T) {
@@ -55,7 +57,7 @@ func TestStoreDecides(t *testing.T) {
 		finalists, opening, second string
 	}{
 		{nil, "[rwmutex epoch osic hekaton]",
-			"Choose epoch: it has 1.94× the throughput of rwmutex when a transaction takes ",
+			"Choose epoch: it has 1.94× the throughput of rwmutex on 2 CPUs when a transaction takes ",
 			"epoch, osic and hekaton tie"},
 		{speeds{"hekaton": 3.96}, "[rwmutex epoch osic hekaton]",
 			"Choose hekaton: it has 3.96× the throughput of rwmutex ",
@@ -63,12 +65,12 @@ func TestStoreDecides(t *testing.T) {
 		{speeds{"epoch-tsc": 3}, "[rwmutex epoch-tsc hekaton]", "Choose epoch-tsc: it has 3.00×", "epoch-tsc 3.00±0%"},
 		{speeds{"epoch-tsc": 4, "epoch": 3}, "[rwmutex epoch epoch-tsc hekaton]",
 			"Choose epoch-tsc: ", "2.00× the throughput of hekaton"},
-		{speeds{"epoch-tsc": 2}, "[rwmutex epoch osic hekaton]", "Choose epoch: ", "tpc-b on 2 workers"},
+		{speeds{"epoch-tsc": 2}, "[rwmutex epoch osic hekaton]", "Choose epoch: ", "tpc-b, 2 workers"},
 		{speeds{"sharded": 1.96}, "[rwmutex sharded epoch osic hekaton]", "Choose sharded or epoch: sharded has 1.96×",
 			"sharded, epoch, osic and hekaton tie."},
 	} {
 		r := contest(c.speeds, 0, 0)
-		text, finalists := flatText(r), fmt.Sprint(Finalists(r))
+		text, finalists := flatText(r), fmt.Sprint(verdict.Finalists(r))
 		if finalists != c.finalists || !strings.HasPrefix(text, c.opening) || !strings.Contains(text, c.second) {
 			t.Errorf("want %+v, got %s and\n%s", c, finalists, text)
 		}
@@ -99,13 +101,13 @@ func TestFinalReplacesItsSelection(t *testing.T) {
 
 func TestResumedFinalKeepsItsFinalists(t *testing.T) {
 	r := contest(speeds{"hekaton": 3, "sharded": 1.8}, 0, 0)
-	before := Finalists(r)
+	before := verdict.Finalists(r)
 	for _, row := range r.Final {
 		for i := range row.Slices {
 			row.Slices[i].Seconds *= 1 + speeds{"osic": 1}[row.Variant]
 		}
 	}
-	if after := Finalists(r); !slices.Equal(after, before) {
+	if after := verdict.Finalists(r); !slices.Equal(after, before) {
 		t.Errorf("the samples of the final have changed its finalists from %v to %v", before, after)
 	}
 }
@@ -115,20 +117,23 @@ func TestNoisyContests(t *testing.T) {
 	const runs, noise = 200, 0.06
 	chosen, covered, overtaken := 0, 0, 0
 	for seed := range uint64(runs) {
-		c := New(contest(nil, noise, seed), nil)
-		leader, rival := c.choice.leader(), c.choice.ranked[len(c.choice.ranked)-2]
-		ratio := summary.Factor(c.speedup(leader).Median) + "× the throughput of rwmutex"
-		tabled := c.speedup(leader).Median / c.speedup(rival).Median
-		if !strings.Contains(c.headline(), ratio) || math.Abs(tabled-leader.paired(rival, Store).Median) > 1e-9 {
-			t.Fatalf("seed %d: the table differs from the ranking or the headline:\n%s", seed, c.Text(true))
+		r := contest(nil, noise, seed)
+		v := verdict.Decide(r)
+		rival := v.Line(v.Choice.Ranked[len(v.Choice.Ranked)-2])
+		ratio := summary.Factor(v.Leader.Speedup.Median) + "× the throughput of rwmutex"
+		tabled := v.Leader.Speedup.Median / rival.Speedup.Median
+		paired := func(a, b string) stats.Summary { return stats.Summarize(ratios(r.Final, a, b)) }
+		if !strings.Contains(Headline(v), ratio) ||
+			math.Abs(tabled-paired(v.Leader.Variant, rival.Variant).Median) > 1e-9 {
+			t.Fatalf("seed %d: the table differs from the ranking or the headline:\n%s", seed, flatText(r))
 		}
-		if c.choice.alternatives() == "epoch" {
+		if slices.Equal(v.Choice.Chosen, []string{"epoch"}) {
 			chosen++
 		}
-		if r := c.Line("epoch").Over(c.Line("hekaton"), Store); r.Lo <= 0.97 && 0.97 <= r.Hi {
+		if f := v.Line("epoch").Speedup; f.Lo <= 1.94 && 1.94 <= f.Hi {
 			covered++
 		}
-		if New(contest(speeds{"hekaton": 2.3}, noise, seed), nil).choice.leader().Variant == "hekaton" {
+		if verdict.Decide(contest(speeds{"hekaton": 2.3}, noise, seed)).Leader.Variant == "hekaton" {
 			overtaken++
 		}
 	}
@@ -167,7 +172,7 @@ func TestUnequalRowLeavesItsColumn(t *testing.T) {
 	}
 	for byStore, want := range map[bool]float64{false: 4, true: 2} {
 		r.RanksByStore = byStore
-		if got := New(r, nil).Line("hekaton").Speedups[Sessions].Median; math.Abs(got-want) > 1e-9 {
+		if got := verdict.Decide(r).Line("hekaton").Columns[verdict.Sessions].Median; math.Abs(got-want) > 1e-9 {
 			t.Errorf("with RanksByStore %v, the column has %v, want %v", byStore, got, want)
 		}
 	}

@@ -3,120 +3,201 @@ package scorecard
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
-	"xidlab/harness/summary"
+	"xidlab/harness/result"
+	"xidlab/internal/format"
 	"xidlab/internal/oltp"
-	"xidlab/internal/parameter"
-	"xidlab/internal/rank"
+	"xidlab/internal/verdict"
 )
 
-// headline returns the first sentence of the verdict.
-func (c *Card) headline() string {
-	ch, opening := c.choice, "Choose "+c.choice.alternatives()+c.condition
-	if ch.outcome != incomplete && ch.outcome != noneLeft && len(c.run.Measured())+len(c.run.Store) == 0 {
+var refusals = map[string]string{
+	verdict.Incomplete:    "the run is incomplete; continue it with xbench run -resume",
+	verdict.NoneLeft:      "no variant is left",
+	verdict.NothingShared: "no workload ran in full on every variant; -details shows what ran",
+}
+
+// Headline returns the first sentence of the verdict.
+func Headline(v *verdict.Verdict) string {
+	if v.Focus() == nil {
+		s := v.Columns[verdict.Store]
+		return "Choose by the value of " + and(strings.Split(v.Run.About().Swept, ",")) +
+			when(v.Timestamps, ", among the designs for rows with commit timestamps and no xids") +
+			" (measured with " + Threads(s, "worker") + " on " + format.Plural(s.CPUs, "CPU") + ")."
+	}
+	v = v.Focus()
+	switch outcome := v.Choice.Outcome; {
+	case outcome != verdict.Incomplete && outcome != verdict.NoneLeft && v.Baseline == "":
 		return "No recommendation: nothing was measured."
+	case refusals[outcome] != "":
+		return "No recommendation: " + refusals[outcome] + "."
+	case outcome == verdict.OneMeasured:
+		return strings.Join(present("No comparison: only "+v.Lines[0].Variant+" was measured", memory(v)),
+			", and ") + "."
 	}
-	switch ch.outcome {
-	case incomplete:
-		return "No recommendation: the run is incomplete; continue it with xbench run -resume."
-	case noneLeft:
-		return "No recommendation: no variant is left."
-	case nothingShared:
-		return "No recommendation: no workload ran in full on every variant; -details shows what ran."
-	case oneMeasured:
-		opening = "No comparison: only " + c.Lines[0].Variant + " was measured"
-		return strings.Join(present(opening, c.memory()), ", and ") + "."
-	case oneLeft:
-		if opening += " (no other such design is left in this run)"; c.condition == "" {
-			opening = "Only " + ch.leader().Variant + " is left to choose"
-		}
-	case fewSamples:
-		opening = ch.leader().Variant + " leads" + c.condition
-	case allTie:
-		opening = "No winner"
-	}
-	return strings.Join(present(opening, cmp.Or(c.memory(), c.gain())), ": ") + "."
+	condition := when(v.Timestamps, " if your rows have commit timestamps and no xids")
+	return strings.Join(present(opening(v, condition, strings.Clone), cmp.Or(memory(v), gain(v))), ": ") + "."
 }
 
-// besideReader has the gain of a run whose headline is about memory.
-func (c *Card) besideReader() string {
-	if c.memory() == "" || c.gain() == "" {
-		return ""
+// opening names the choice. first changes the words that start a sentence.
+func opening(v *verdict.Verdict, condition string, first func(string) string) string {
+	switch outcome := v.Choice.Outcome; {
+	case v.Leader == nil:
+		return first("No two variants can be compared")
+	case outcome == verdict.FewSamples:
+		return v.Leader.Variant + " leads" + condition
+	case outcome == verdict.AllTie:
+		return first("No winner")
+	case outcome == verdict.OneLeft && !v.Timestamps:
+		return first("Only ") + v.Leader.Variant + " is left to choose"
 	}
-	if len(c.cases[Store]) > 1 {
-		return "Overall, " + c.gain() + "."
-	}
-	return "Beside it, " + c.gain() + "."
+	return first("Choose ") + format.List(v.Choice.Chosen, "or") + condition +
+		when(v.Choice.Outcome == verdict.OneLeft, " (no other such design is left in this run)")
 }
 
-// gain returns a clause with the speed-up of the challenger and the transaction time at which it holds, or "".
-func (c *Card) gain() string {
-	l := c.challenger()
-	if c.speedup(l).N == 0 {
-		return ""
-	}
-	subject, s := l.Variant+" has", c.speedup(l)
-	switch sole := c.wins(l) && len(only(c.Lines, c.wins)) == 1; {
-	case c.choice.outcome == decided && !c.wins(l) && slices.Contains(c.choice.tied, l):
+// speedup returns a clause with the gain of the challenger, which must have one.
+func speedup(v *verdict.Verdict, interval bool) string {
+	l, subject := v.Challenger, v.Challenger.Variant+" has"
+	switch winners := those(v, func(l *verdict.Line) bool { return l.Wins }); {
+	case v.Choice.Outcome == verdict.Decided && !l.Wins && l.Tied:
 		subject = l.Variant + " only ties, with"
-	case sole && c.choice.outcome != allTie && c.held() == nil:
+	case l.Wins && len(winners) == 1 && v.Choice.Outcome != verdict.AllTie && (v.Reader == nil || v.Choice.At != ""):
 		subject = "it has"
 	}
-	ratio := summary.Factor(s.Median) + "×"
-	if !s.Short() && s.Spread() > vagueness { // the table has every interval
-		ratio = s.times()
-	}
-	text := fmt.Sprintf("%s %s the throughput of %s", subject, ratio, c.Baseline)
-	if !c.onStoreStage() {
-		text += " " + c.phrase(c.deciding())
-	}
-	if settings := c.deciding(); len(settings) > 1 && slices.Contains(settings, Store) { // an older release's mean
-		text += " (" + summary.Factor(l.Speedups[Store].Median) + "× in the store)"
-	}
-	if ns := c.transactionTime(l); ns > 0 {
-		text += " when a transaction takes " + duration(ns)
-	}
-	work := " with " + duration(float64(typicalWork)) + " more work"
-	switch s := c.withWork(l); {
-	case s.N == 0:
-		return text
-	case s.Short(), s.Lo > 1+rank.Margin, s.Hi*(1+rank.Margin) < 1:
-		return text + ", and " + s.times() + work
-	default:
-		return text + ", but no clear lead (" + c.cell(l, s) + ")" + work
-	}
+	return fmt.Sprintf("%s %s the throughput of %s", subject, times(v.Gain, interval), v.Baseline)
 }
 
-// transactionTime returns the CPU time of a commit in the store, in ns. It is that of l or the baseline, whichever is
-// faster, because the other may wait for a lock. It is 0 if the store does not decide, or if commits wait for a log.
-func (c *Card) transactionTime(l *Line) float64 {
-	if !slices.Equal(c.deciding(), []Setting{Store}) || c.hasParameter("flush") {
-		return 0
-	}
-	cpus := 1.0
-	for _, b := range c.cases[Store] {
-		cpus *= math.Pow(float64(busyCPUs(c.run, b.Row.Threads)), 1/float64(len(c.cases[Store])))
-	}
-	return 1e9 * cpus / max(c.rate(l), c.rate(c.Line(c.Baseline)))
-}
-
-// hasParameter reports whether any case of the store gives the parameter a value above 0.
-func (c *Card) hasParameter(key string) bool {
-	return slices.ContainsFunc(c.cases[Store], func(b rank.Case) bool {
-		value, _ := b.Row.Param(key)
-		x, _ := parameter.Number(value)
-		return x > 0
-	})
-}
-
-// addWork keeps a reader from taking the gain for that of a real engine, if the run has no figure for that.
-func (c *Card) addWork() string {
-	if l := c.challenger(); c.speedup(l).N == 0 || c.withWork(l).N > 0 || c.hasParameter(oltp.WorkKey) ||
-		c.hasParameter("flush") {
+// gain adds the scope to that clause, and the gain of a longer transaction. It is "" if there is no gain.
+func gain(v *verdict.Verdict) string {
+	f := v.Gain
+	if f == nil {
 		return ""
 	}
-	return "Longer transactions shrink the difference; measure that with -workload ycsb-a/work=20us."
+	store := v.Challenger.Columns[verdict.Store]
+	text := sentences(speedup(v, f.Vague()), when(!v.OnStage(f.Scope), where(v, f.Scope)), Conditions(f),
+		when(len(f.Settings) > 1 && slices.Contains(f.Settings, verdict.Store),
+			"("+times(store, false)+" in the store)"))
+	work := " with " + duration(float64(verdict.TypicalWork)) + " more work"
+	if v.WorkTies {
+		return text + ", but no clear lead (" + cell(v.WithWork) + ")" + work
+	}
+	return text + when(v.WithWork != nil, ", and "+times(v.WithWork, true)+work)
 }
+
+// values returns a paragraph for each value of a parameter.
+func values(v *verdict.Verdict) (list []string) {
+	for _, part := range v.Values {
+		text := "At " + part.Choice.At + ", " + opening(part, "", strings.ToLower) +
+			when(part.Choice.Outcome == verdict.FewSamples, ", in too few samples for a choice")
+		if part.Gain != nil {
+			text += ": " + speedup(part, true) + takes(part.Gain)
+		}
+		if f := part.Fewer; f != nil {
+			text += ", but " + times(f, true) + " " + when(len(part.Scope.Cases) > 1, "on "+f.Cases[0].FullName()+" ") +
+				"with " + Threads(f.Scope, "worker")
+		}
+		for _, f := range []*verdict.Figure{part.OverOwn, part.WithXids} {
+			if f != nil {
+				text += "; " + f.Of + " has " + times(f, true) + " the throughput of " + f.Over
+			}
+		}
+		list = append(list, sentences(append([]string{text + "."}, responses(part)...)...))
+	}
+	return list
+}
+
+// perVariant joins what figure says about the challenger and the baseline. It is "" if both lack one.
+func perVariant(v *verdict.Verdict, figure func(*verdict.Line) string) string {
+	var parts []string
+	for _, l := range []*verdict.Line{v.Challenger, v.Line(v.Baseline)} {
+		if l != nil && figure(l) != Missing {
+			parts = append(parts, figure(l)+" with "+l.Variant)
+		}
+	}
+	return and(parts)
+}
+
+// held words a metric of a variant beside the long reader. The memory cap makes it a lower bound.
+func held(name string, text func(float64) string) func(*verdict.Line) string {
+	return func(l *verdict.Line) string {
+		row := cmp.Or(l.Held, new(result.Row))
+		if x, ok := row.Metric(name); ok {
+			return when(slices.ContainsFunc(row.Slices, func(s result.Slice) bool { return s.Capped }), "≥") + text(x)
+		}
+		return Missing
+	}
+}
+
+var (
+	heapGrowth  = held(verdict.HeapGrowth, func(mib float64) string { return format.Digits(mib) + " MiB" })
+	oldVersions = held(oltp.RetainedVersions, func(n float64) string { return format.Compact(int(n)) })
+)
+
+// memory returns a clause about the long reader, or "". Such a reader mainly costs memory, so that comes first.
+func memory(v *verdict.Verdict) string {
+	growth := perVariant(v, heapGrowth)
+	if growth == "" {
+		return ""
+	}
+	hold, _ := v.Reader.Param("hold")
+	hold += when(len(v.Columns[verdict.Store].Cases) > 1, " beside "+v.Reader.FullName())
+	return fmt.Sprintf("a reader that stays open for %s grows the heap by %s", hold, growth)
+}
+
+// besideReader has the throughput of a run whose headline is about memory.
+func besideReader(v *verdict.Verdict) string {
+	if !v.Swept {
+		scope := cmp.Or(when(len(v.Scope.Cases) > 1, "Overall, "), "Beside it, ")
+		return when(memory(v) != "" && v.Gain != nil, scope+gain(v)+".")
+	} else if v.Focus() == nil {
+		return ""
+	}
+	change := perVariant(v.Focus(), func(l *verdict.Line) string {
+		if f := v.Line(l.Variant).Slowed; f != nil {
+			return fmt.Sprintf("%+.0f%%", 100*(f.Median-1))
+		}
+		return Missing
+	})
+	return when(change != "", "That reader changes the throughput by about "+change+".")
+}
+
+// asked returns the response times of any variant at the rates that the user has asked for.
+func asked(v *verdict.Verdict) []verdict.Response {
+	most := func(a, b *verdict.Line) int { return len(a.Responses) - len(b.Responses) }
+	return slices.MaxFunc(v.Lines, most).Responses
+}
+
+// quantile words p50 or p99 of a variant at the rate with that index.
+func quantile(rate int, q float64) func(*verdict.Line) string {
+	return func(l *verdict.Line) string {
+		if rate >= len(l.Responses) {
+			return Missing
+		} else if s, ok := l.Responses[rate].Quantiles[q]; ok {
+			return duration(s.Median) + " " + format.PlusMinus(s.Spread())
+		}
+		return cmp.Or(when(l.Responses[rate].Saturated(), "overloaded"), "too noisy")
+	}
+}
+
+// responses returns a sentence for each rate that the user has asked for.
+func responses(v *verdict.Verdict) (list []string) {
+	for i, r := range asked(v) {
+		quoted := verdict.Only(v.Lines, func(l *verdict.Line) bool {
+			return i < len(l.Responses) && (l == v.Challenger || l.Variant == v.Baseline)
+		})
+		keptUp := verdict.Only(quoted, func(l *verdict.Line) bool { return !l.Responses[i].Saturated() })
+		clause := func(q float64) string {
+			telling := func(l *verdict.Line) bool {
+				return l.Responses[i].Quantiles[q].N > 0 || len(keptUp) < len(quoted)
+			}
+			return cmp.Or(when(slices.ContainsFunc(quoted, telling), perVariant(v, quantile(i, q))), "too noisy")
+		}
+		text := "the response time p50 is " + clause(0.5) + "; p99 is " + clause(0.99)
+		text = cmp.Or(when(len(keptUp) == 0, and(verdict.Names(quoted))+" cannot keep up"), text)
+		list = append(list, when(len(quoted) > 0, "At "+format.Scaled(r.Rate)+" "+unit(r)+"s/s, "+text+"."))
+	}
+	return list
+}
+
+func unit(r verdict.Response) string { return cmp.Or(r.Case.Unit, "op") }

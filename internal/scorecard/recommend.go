@@ -1,226 +1,170 @@
 package scorecard
 
 import (
+	"cmp"
 	"fmt"
-	"math"
 	"slices"
-	"strings"
 
-	"xidlab/harness/summary"
+	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/oltp"
 	"xidlab/internal/rank"
+	"xidlab/internal/verdict"
 )
 
 // Recommendation returns the verdict in paragraphs. The first gives the choice and its gain, and can be quoted alone.
-// In a sweep, each value follows in a paragraph. Then come doubts, ties and missing features, and at last the variants
-// that are ruled out and the choice's worst case.
-func (c *Card) Recommendation() []string {
-	c = c.adoptable()
-	paragraphs := []string{c.headline(), c.besideReader()}
-	about := []string{c.reliability(), c.precision(), c.features(), c.otherClass()}
-	if c.Swept() {
-		paragraphs = append([]string{c.sweepOpening(), c.readerCost()}, c.verdicts()...)
-		about = []string{c.reliability(), c.features(), c.xidsNeeded()}
+// The response times or the values of a sweep follow. Then come doubts, ties and missing features, and at last the
+// variants that are ruled out and the choice's worst case.
+func Recommendation(v *verdict.Verdict) []string {
+	paragraphs := append([]string{Headline(v), besideReader(v)}, responses(v)...)
+	lacks := rank.MissingFeatures(v.Run, verdict.Names(v.Lines), true)
+	about := []string{reliability(v), precision(v), lacks, featured(v), otherClass(v)}
+	if v.Swept {
+		class := those(v, func(l *verdict.Line) bool { return l.Timestamps })
+		paragraphs, about = append(paragraphs[:2], values(v)...), []string{reliability(v), lacks,
+			when(0 < len(class) && len(class) < len(v.Lines), "All variants but "+and(class)+" need xids in the rows.")}
 	}
-	about = append(about, c.usersDesign(), c.addPipeline(), c.leftOut())
-	return present(append(paragraphs, sentences(about...), sentences(c.objections(), c.worstCase(), c.addWork()))...)
+	about = append(about, usersDesign(v), addPipeline(v), leftOut(v))
+	return present(append(paragraphs, sentences(about...), sentences(objections(v), worstCase(v), addWork(v)))...)
 }
 
-func sentences(list ...string) string { return strings.Join(present(list...), " ") }
-
-func present(sentences ...string) []string {
-	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
+// reliability names what casts doubt on the headline's figure.
+func reliability(v *verdict.Verdict) string {
+	doubt := v.Gain != nil && v.Gain.Unreliable
+	if v.Run.Busy && (doubt || !v.Run.About().MarksLoad) {
+		return "These figures are unreliable, because the machine was busy."
+	}
+	return when(doubt, "These figures are unreliable, because threads often waited for a CPU.")
 }
 
-// usersLine returns the user's first design. It is nil if that is the baseline, or if the user has named a baseline.
-func (c *Card) usersLine() *Line {
-	own := only(c.Lines, func(l *Line) bool { return l.users && l.hasFigure() })
-	if len(own) == 0 || c.facts.Baseline != "" || own[0].Variant == c.Baseline {
-		return nil
+// precision says how far the ranking can be trusted.
+func precision(v *verdict.Verdict) string {
+	switch tied := those(v, func(l *verdict.Line) bool { return l.Tied && !l.Folded }); {
+	case v.Choice.Outcome == verdict.FewSamples: // named workloads take as many samples as fit, also with -quick
+		return fmt.Sprintf("A ranking needs %d samples, not %d: %s, or give -slices %[1]d.", v.Choice.Needed,
+			v.Choice.Rounds, cmp.Or(when(len(v.Named) > 0, "allow a longer -duration"), "leave out -quick"))
+	case len(tied) < 2:
+		return ""
+	case v.Imprecise:
+		return "The ranking of " + and(tied) + " is too imprecise; raise -duration."
+	default:
+		return and(tied) + " tie."
 	}
-	return own[0]
+}
+
+// featured ranks the variants that can do everything.
+func featured(v *verdict.Verdict) string {
+	switch ch := v.Featured; {
+	case len(ch.Chosen) == 0:
+		return ""
+	case ch.Outcome == verdict.FewSamples:
+		return "Among the others, " + ch.Chosen[0] + " leads."
+	case ch.Outcome == verdict.AllTie:
+		return "The others all tie."
+	}
+	return "If you need one of these, choose " + format.List(v.Featured.Chosen, "or") + "."
+}
+
+// compared words a figure, and names its workloads if they are not those of the headline.
+func compared(v *verdict.Verdict, f *verdict.Figure) string {
+	return f.Of + " has " + times(f, f.Unreliable) + " the throughput of " + f.Over +
+		when(!slices.Equal(f.Settings, v.Scope.Settings), " "+where(v, f.Scope))
+}
+
+// otherClass compares the choice with the best design of the other class, if the run has both.
+func otherClass(v *verdict.Verdict) string {
+	switch best := v.OtherClass; {
+	case v.WithXids != nil: // a user's engine may do more than its adapter
+		features := when(best.Lacks == "" && !v.Leader.Adapted, " and more features")
+		return compared(v, v.WithXids) + features + ", but needs xids in the rows."
+	case v.Leader == nil, v.Leader.Timestamps, those(v, func(l *verdict.Line) bool { return l.Timestamps }) == nil:
+		return ""
+	case best == nil:
+		return v.Leader.Variant + " needs xids in the rows."
+	}
+	return "If your rows have no xids, choose " + v.OtherClass.Variant + "."
 }
 
 // usersDesign compares the choice with the user's first design, unless the headline has done so.
-func (c *Card) usersDesign() string {
-	own := c.usersLine()
-	if own == nil || c.challenger() == nil {
+func usersDesign(v *verdict.Verdict) string {
+	if v.Own == nil || !v.Swept && v.OverOwn == nil {
 		return ""
 	}
-	hint, leader := "For the gains over your design, give -baseline "+own.Variant+".", c.choice.leader()
-	switch {
-	case c.Swept():
+	hint := "For the gains over your design, give -baseline " + v.Own.Variant + "."
+	if v.Swept {
 		return hint
-	case leader == own, c.challenger() == own, c.against(leader, own) == "":
+	}
+	return compared(v, v.OverOwn) + ". " + hint
+}
+
+// addPipeline says how to get the built-in design of the user's class into a run that lacks it.
+func addPipeline(v *verdict.Verdict) string {
+	const builtIn = "pipeline"
+	switch l := v.Line(builtIn); {
+	case !v.Timestamps, l != nil && !l.Adapted:
 		return ""
+	case l != nil:
+		return "Your engine replaces the built-in " + builtIn + "; to compare them, rename it with -with NAME=PACKAGE."
 	}
-	return leader.Variant + " has " + c.against(leader, own) + ". " + hint
-}
-
-func (ch choice) alternatives() string { return format.List(names(ch.chosen), "or") }
-
-// phrase completes "it has 2× the throughput".
-func (c *Card) phrase(basis []Setting) string {
-	switch cases := c.casesOf(basis); {
-	case c.ownMix && slices.Contains(basis, Store), c.facts.Named && !c.run.Scorecard:
-		what := "on " + format.List(caseNames(cases), "and")
-		if n := len(caseNames(cases)); n > 2 {
-			what = "in the mean of " + format.Plural(n, "workload")
-		}
-		return what + " at " + threadsOf(cases, "thread")
-	case slices.Equal(basis, []Setting{Store}):
-		return Store.Phrase()
-	case len(basis) == len(c.Columns()):
-		return "in the mean of the speed-ups"
-	}
-	var phrases []string
-	for _, s := range basis {
-		phrases = append(phrases, s.Phrase())
-	}
-	return "when measured " + format.List(phrases, "and")
-}
-
-func (c *Card) casesOf(settings []Setting) (cases []rank.Case) {
-	for _, s := range settings {
-		cases = append(cases, c.cases[s]...)
-	}
-	return cases
+	return "To compare your engine with the built-in one of its class, add " + builtIn + " to -variant."
 }
 
 // leftOut names the workloads that the user has asked for, and that do not count.
-func (c *Card) leftOut() string {
-	counted := caseNames(c.casesOf(c.choice.basis))
-	left := slices.DeleteFunc(caseNames(c.named), func(name string) bool { return slices.Contains(counted, name) })
-	if c.ownMix && len(c.run.Store) > 0 {
-		left = append(left, "the store's default workloads")
+func leftOut(v *verdict.Verdict) string {
+	var counted []string
+	for _, s := range v.Choice.Basis {
+		counted = append(counted, distinct(v.Columns[s].Cases, (*result.Row).FullName)...)
 	}
-	if len(left) == 0 || len(counted) == 0 {
-		return ""
-	}
-	return "The ranking leaves out " + format.List(left, "and") + "."
+	left := verdict.Only(distinct(v.Named, (*result.Row).FullName), func(name string) bool {
+		return !slices.Contains(counted, name)
+	})
+	left = present(append(left, when(v.OwnMix && len(v.Run.Store) > 0, "the store's default workloads"))...)
+	return when(len(left) > 0 && len(counted) > 0, "The ranking leaves out "+and(left)+".")
 }
 
-// vagueness is the width of an interval beyond which a figure is too imprecise.
-const vagueness = 3 * rank.Margin
-
-// precision says how far the headline's ratio can be trusted.
-func (c *Card) precision() string {
-	ch := c.choice
-	if remedy := "leave out -quick"; ch.outcome == fewSamples {
-		if c.facts.Named { // such a run takes as many samples as fit, also with -quick
-			remedy = "allow a longer -duration"
-		}
-		return fmt.Sprintf("A ranking needs %d samples, not %d: %s, or give -slices %[1]d.", ch.needed, ch.rounds,
-			remedy)
+// Objection says why a variant is not recommended, such as "grows by 16 bytes per transaction", or is "".
+func Objection(l *verdict.Line) string {
+	if e := l.Endurance; l.Health() == verdict.Grows {
+		return "grows " + when(e.Capped, "to the -memory-cap, ") + "by " + format.Significant(e.BytesPerTxn, 2) +
+			" bytes per transaction"
 	}
-	tied := names(c.unfolded(only(c.Lines, func(l *Line) bool { return slices.Contains(ch.tied, l) })))
-	vague := func(l *Line) bool {
-		lead := ch.ranked[0].paired(l, ch.basis...)
-		return max(lead.Hi, 1/lead.Lo) > 1+vagueness
-	}
-	switch {
-	case len(tied) < 2:
-		return ""
-	case slices.ContainsFunc(c.unfolded(ch.tied), vague):
-		return "The ranking of " + format.List(tied, "and") + " is too imprecise; raise -duration."
-	}
-	return format.List(tied, "and") + " tie."
+	return cmp.Or(when(l.Failed, "violates the contract"), when(l.Health() == verdict.Stalls, "stalls its horizon"))
 }
 
-// reliability names what else casts doubt on the choice.
-func (c *Card) reliability() string {
-	waited := func(s Setting) bool { return c.choice.leader().Speedups[s].Unreliable }
-	if c.run.Busy {
-		return "These figures are unreliable, because the machine was busy."
-	} else if slices.ContainsFunc(c.choice.basis, waited) {
-		return "These figures are unreliable, because threads often waited for a CPU."
-	}
-	return ""
-}
-
-// features says what some variants cannot do, and ranks those that can do everything.
-func (c *Card) features() string {
-	text := rank.MissingFeatures(c.run, names(c.Lines), true)
-	ch, leader := c.choose(only(c.Lines, (*Line).hasAllFeatures)), c.choice.leader()
-	switch {
-	case c.condition != "", c.Swept():
-		return text
-	case text == "", ch.leader() == nil, leader != nil && leader.Adapted, slices.Equal(ch.chosen, c.choice.chosen),
-		ch.outcome == allTie && c.choice.outcome == allTie:
-		return text
-	case !slices.ContainsFunc(c.Lines, func(l *Line) bool { return !l.hasAllFeatures() && !l.Adapted }),
-		c.byMargin(c.choice.basis) && leader.hasAllFeatures():
-		return text
-	case ch.outcome == fewSamples:
-		return text + " Among the others, " + ch.leader().Variant + " leads."
-	case ch.outcome == allTie:
-		return text + " The others all tie."
-	}
-	return text + " If you need one of these, choose " + ch.alternatives() + "."
-}
-
-func (c *Card) objections() string {
+func objections(v *verdict.Verdict) string {
 	var list []string
-	for _, l := range c.Lines {
-		if o := l.Objection(); o != "" {
-			list = append(list, l.Variant+" "+o)
-		}
+	for _, l := range verdict.Only(v.Lines, func(l *verdict.Line) bool { return !l.Eligible() }) {
+		list = append(list, l.Variant+" "+Objection(l))
 	}
-	if len(list) == 0 {
-		return ""
-	}
-	return "Not recommended: " + format.List(list, "and") + "."
+	return when(len(list) > 0, "Not recommended: "+and(list)+".")
 }
 
-// worstCase needs an interval for every case, because the smallest of many single ratios is mostly noise.
-func (c *Card) worstCase() (sentence string) {
-	leader, cases := c.choice.leader(), slices.Concat(c.cases[:]...)
-	switch {
-	case leader == nil, len(c.named) == 1 && len(cases) == 1, c.Swept():
-		return ""
-	case leader.final != nil:
-		cases = c.final
-	case c.byStore(c.choice.basis):
-		cases = c.cases[Store]
-	}
-	lowest, against := math.Inf(1), ""
-	for _, b := range cases {
-		name := b.Row.FullName()
-		if c.byStore(c.choice.basis) {
-			name = c.storeName(b) + " on " + format.Plural(b.Row.Threads, "worker")
+// worstCase names the scope of the worst figure, and a case outside that scope if it is lower still.
+func worstCase(v *verdict.Verdict) (text string) {
+	name := func(f *verdict.Figure) (workload, threads string) {
+		if f.InStore() {
+			return workloadOf(v)(f.Cases[0]), Threads(f.Scope, "worker")
 		}
-		for _, l := range c.rivals() {
-			if l.sameDesign(leader) {
-				continue
-			}
-			r := b.Rates(leader.Variant).Over(b.Rates(l.Variant))
-			if base := b.Rates(c.Baseline); c.facts.OneRule && !c.anchored(c.choice.basis) {
-				r = tabled(r, b.Rates(leader.Variant).Over(base), b.Rates(l.Variant).Over(base))
-			}
-			if r.N > 0 && r.Short() {
-				return ""
-			}
-			if r.N > 0 && r.Median < lowest {
-				lowest, against = r.Median, l.Variant
-				sentence = fmt.Sprintf("At worst, %s has %s× the throughput of %s (%s)",
-					leader.Variant, summary.Factor(lowest), l.Variant, name)
-			}
-		}
+		return f.Cases[0].FullName(), Threads(f.Scope, "thread")
 	}
-	if sentence == "" {
-		return ""
+	if f := v.Worst; f != nil {
+		workload, threads := name(f)
+		text = fmt.Sprintf("At worst in the %s, %s has %s the throughput of %s (%s, %s).",
+			cmp.Or(when(v.OnStage(f.Scope) && len(v.Choice.Basis) == 1, "store"), "ranking"), f.Of,
+			times(f, f.Unreliable && reliability(v) == ""), f.Over, workload, threads)
 	}
-	worse := "" // the details must show no lower ratio than the words
-	for s := range Store {
-		rival := c.BestRival(leader, s)
-		if !c.byStore(c.choice.basis) || rival == nil || leader.Over(rival, s).Median >= lowest {
-			continue
-		}
-		lowest = leader.Over(rival, s).Median
-		if worse = ", and " + summary.Factor(lowest) + "× "; rival.Variant != against {
-			worse += "that of " + rival.Variant + " "
-		}
-		worse += s.Phrase()
+	if f := v.Outside; f != nil {
+		workload, threads := name(f)
+		usual := len(v.Named) == 0 && f.Cases[0].Threads == v.Scope.CPUs // the headline has that number
+		text = sentences(text, fmt.Sprintf("On %s%s, %s has %s %s %s.", workload, when(!usual, " with "+threads), f.Of,
+			times(f, f.Unreliable), cmp.Or(when(v.Worst != nil, "that of"), "the throughput of"), f.Over))
 	}
-	return sentence + worse + "."
+	return text
+}
+
+// addWork keeps a reader from taking the gain for that of a real engine, if the run has no figure for that.
+func addWork(v *verdict.Verdict) string {
+	store := v.Columns[verdict.Store]
+	return when(v.Gain != nil && v.WithWork == nil && store.Most(oltp.WorkKey)+store.Most("flush") == 0,
+		"Longer transactions shrink the difference; measure that with -workload ycsb-a/work=20us.")
 }

@@ -1,266 +1,144 @@
-// Package scorecard reduces all stages of a run to a verdict and one line for each
-// variant. The terminal, the report, the plot and the paper all use it.
+// Package scorecard puts a [verdict.Verdict] into sentences and tables. It decides nothing, and computes no ratio.
 package scorecard
 
 import (
-	"math"
 	"slices"
-	"sync"
+	"strconv"
+	"strings"
 
 	"xidlab/harness/result"
-	"xidlab/harness/stats"
-	"xidlab/internal/rank"
+	"xidlab/harness/summary"
+	"xidlab/internal/format"
+	"xidlab/internal/verdict"
 )
 
-// A Setting is a column of speed-ups.
-type Setting int
-
-const (
-	Alone Setting = iota // the manager's own workloads, with plain calls
-	Trace
-	Sessions // the manager's own workloads, through sessions
-	Store
-	Settings // their number
-)
-
-var settingOf = map[result.Kind]Setting{
-	result.KindCalls: Alone, result.KindTrace: Trace, result.KindStore: Store, result.KindLevels: Store,
-	result.KindSessions: Sessions, result.KindHorizon: Sessions,
+// Text returns the verdict, the short table and the warnings for a terminal with this many columns. With details, the
+// whole table and the limits follow.
+func Text(v *verdict.Verdict, details bool, width int) (text string) {
+	for _, p := range Recommendation(v) {
+		text += paragraph(width, "", p)
+	}
+	if t := ShortTable(v); t != nil {
+		text += "\n" + t.String() + paragraph(width, "", sentences(t.Caption, when(details, t.Legend)))
+	}
+	text += paragraph(width, "", sentences(Disclaimer(v), when(!details, "More with -details.")))
+	for i, warning := range Warnings(v) {
+		text += when(i == 0, "\n") + paragraph(width, "Warning: ", warning)
+	}
+	if details {
+		text += "\n" + Details(v, width)
+	}
+	return text
 }
 
-func (s Setting) String() string { return [...]string{"alone", "trace", "sessions", "store"}[s] }
-
-// Phrase completes "the throughput of a manager".
-func (s Setting) Phrase() string {
-	return [...]string{"alone", "on the trace", "with sessions", "in the store"}[s]
+// Details returns the whole table with its legend, and the limits.
+func Details(v *verdict.Verdict, width int) (text string) {
+	if t := WholeTable(v); t != nil {
+		text = paragraph(width, "", t.Title+" "+t.Caption) + t.String() + paragraph(width, "", t.Legend)
+	}
+	return text + paragraph(width, "", sentences(Limits(v)...))
 }
 
-// A Card summarizes one run.
-type Card struct {
-	Baseline string // "" if no variant has samples
-	Lines    []*Line
-
-	run    *result.Run // without the variants that failed
-	facts  result.RunFacts
-	named  []rank.Case // the workloads that the user has named
-	ownMix bool        // the cases of Store are among those, and not from the store stage
-	cases  [Settings][]rank.Case
-	final  []rank.Case // see final.go
-	choice choice      // among all variants, unless there is a condition
-
-	condition string // under which the choice holds, as a clause; see adoptable.go
-
-	at     string           // the value of a parameter for which this card stands, or ""; see values.go
-	record *[]result.Choice // gets the rankings, unless it is nil; see stored.go
-	values func() []*Card   // a card for each value of the sweep, or else of the curve over work
+func paragraph(width int, label, text string) string {
+	return when(text != "", format.Within(width, label, 2, format.Line(text)))
 }
 
-// A Line is the result of one variant.
-type Line struct {
-	Variant string
-	result.DesignFacts
-	Failed    bool              // it violated the contract, and has no figures
-	Check     *result.Check     // nil if that stage did not run
-	Endurance *result.Endurance // likewise
-	Response  *result.Response  // likewise; at the lowest rate
-	Speedups  [Settings]Speedup
-
-	rates     [Settings]rank.Series
-	weights   [Settings]int // in a mean of settings
-	final     rank.Series   // in the store; nil unless the variant was in the final
-	disturbed bool          // some sample of Response was
-	users     bool          // the design is not built in
+func when(applies bool, text string) string {
+	if applies {
+		return text
+	}
+	return ""
 }
 
-// A Speedup is a ratio of throughputs. N is 0 if it was not measured.
-type Speedup struct {
-	stats.Summary
-	Unreliable bool // threads waited for a CPU in most samples of most cases
+func present(list ...string) []string {
+	return verdict.Only(list, func(s string) bool { return s != "" })
 }
 
-// New returns the scorecard of r, or nil if r has none. failed names variants that violated the
-// contract outside of r.
-func New(r *result.Run, failed []string) *Card {
-	if !r.Scorecard {
-		return nil
-	}
-	return Ranking(r, failed)
+func sentences(list ...string) string { return strings.Join(present(list...), " ") }
+
+func and(list []string) string { return format.List(list, "and") }
+
+// those names the variants that selected accepts.
+func those(v *verdict.Verdict, selected func(*verdict.Line) bool) []string {
+	return verdict.Names(verdict.Only(v.Lines, selected))
 }
 
-// Ranking is like [New], but also serves a run that shows no scorecard. It returns nil if an older release has
-// ranked such a run by the rule of package summary, or if r ranks nothing.
-func Ranking(r *result.Run, failed []string) *Card { return ranking(r, failed, "", nil) }
+// Missing is the text of a figure that was not measured.
+const Missing = "-"
 
-func ranking(r *result.Run, failed []string, at string, record *[]result.Choice) *Card {
-	if !r.Scorecard && !r.RanksByStore {
-		return nil
+// times words a figure, as in "1.20×". With interval, it adds that and any doubt, as in "1.20× (±5%)".
+func times(f *verdict.Figure, interval bool) string {
+	if f == nil {
+		return Missing
 	}
-	failed = slices.Clone(failed)
-	for _, v := range Violations(r) {
-		failed = append(failed, v.Variant)
-	}
-	c := &Card{run: r.Without(failed), facts: r.About(), at: at, record: record}
-	c.values = sync.OnceValue(c.rankValues)
-	line := func(variant string) *Line {
-		if c.Line(variant) == nil {
-			facts := r.AboutVariant(variant)
-			c.Lines = append(c.Lines, &Line{Variant: variant, DesignFacts: facts,
-				Failed: slices.Contains(failed, variant), users: facts.Adapted || r.Designs.Of(variant).Source != ""})
-		}
-		return c.Line(variant)
-	}
-	for i, check := range r.Checks {
-		line(check.Variant).Check = &r.Checks[i]
-	}
-	for _, variant := range slices.Concat(r.Variants(), r.StoreRun().Variants()) {
-		line(variant)
-	}
-	for _, skip := range r.Skipped {
-		line(skip.Variant)
-	}
-	for _, v := range Violations(r) {
-		line(v.Variant)
-	}
-	for i, e := range c.run.Endurance {
-		line(e.Variant).Endurance = &c.run.Endurance[i]
-	}
-	for _, row := range c.run.Clients {
-		if l := c.Line(row.Variant); l != nil && len(row.Responses) > 0 {
-			l.Response, l.disturbed = &row.Responses[0], r.Disturbed(&row, row.Responses[0].Slices...)
+	remarks := strings.Join(present(when(!f.Short(), format.PlusMinus(f.Spread())),
+		when(f.Unreliable, "unreliable")), ", ")
+	return summary.Factor(f.Median) + "×" + when(interval && remarks != "", " ("+remarks+")")
+}
+
+func duration(ns float64) string {
+	x, unit := format.Duration(ns)
+	return format.Significant(x, 2) + " " + unit
+}
+
+// distinct returns the different descriptions of some cases.
+func distinct(cases []*result.Row, describe func(*result.Row) string) (list []string) {
+	for _, row := range cases {
+		if s := describe(row); !slices.Contains(list, s) {
+			list = append(list, s)
 		}
 	}
-	if len(c.Lines) == 0 {
-		return nil
-	}
-	c.collect()
-	for s := range Settings {
-		c.relate(s)
-	}
-	c.readFinal()
-	c.choice = c.choose(c.Lines)
-	c.anchor()
-	return c
+	return list
 }
 
-// Line returns the line of a variant, or nil.
-func (c *Card) Line(variant string) *Line {
-	if i := slices.IndexFunc(c.Lines, func(l *Line) bool { return l.Variant == variant }); i >= 0 {
-		return c.Lines[i]
-	}
-	return nil
+// Threads counts those of a scope, as in "2 and 256 workers".
+func Threads(s verdict.Scope, noun string) string {
+	counts := distinct(s.Cases, func(row *result.Row) string { return strconv.Itoa(row.Threads) })
+	return and(counts) + " " + noun + when(!slices.Equal(counts, []string{"1"}), "s")
 }
 
-// collect sorts the cases into the settings. The means of a setting must be comparable, so
-// Alone and Sessions have only the cases that all of their variants ran. A variant that ran none is not among these.
-func (c *Card) collect() {
-	if m := rank.New(c.run); m != nil {
-		c.Baseline = m.Baseline
-		cases := measured(rank.WithoutFullTraces(m.Highest()))
-		if c.facts.Named {
-			c.named = cases
+// workloadOf names the family of a case. A mix of the user's in the store keeps its parameters.
+func workloadOf(v *verdict.Verdict) func(*result.Row) string {
+	return func(row *result.Row) string {
+		if v.OwnMix && row.About().Kind.OnStore() {
+			return row.FullName()
 		}
-		for _, b := range cases {
-			if c.facts.Named || !c.run.RanksByStore || !rank.Unequal(c.run, b.Row) {
-				s := settingOf[b.Row.About().Kind]
-				c.cases[s] = append(c.cases[s], b)
-			}
+		return row.Workload
+	}
+}
+
+var phrases = map[verdict.Setting]string{
+	verdict.Alone: "alone", verdict.Trace: "on the trace", verdict.Sessions: "with sessions",
+	verdict.Store: "in the store",
+}
+
+func phrasesOf(settings []verdict.Setting) string {
+	var list []string
+	for _, s := range settings {
+		list = append(list, phrases[s])
+	}
+	return and(list)
+}
+
+// where names the workloads of a scope. It completes "it has 2× the throughput".
+func where(v *verdict.Verdict, s verdict.Scope) string {
+	switch names := distinct(s.Cases, (*result.Row).FullName); {
+	case v.OwnMix && slices.Contains(s.Settings, verdict.Store), len(v.Named) > 0 && !v.Run.Scorecard:
+		if len(names) > 2 {
+			return "in the mean of " + format.Plural(len(names), "workload") + " at " + Threads(s, "thread")
 		}
-		for _, s := range []Setting{Alone, Sessions} {
-			ran := slices.DeleteFunc(c.run.Variants(), func(v string) bool { return !rank.Ran(c.cases[s], v) })
-			c.cases[s] = slices.DeleteFunc(c.cases[s], func(b rank.Case) bool { return len(b.Entries) < len(ran) })
-		}
+		return "on " + and(names) + " at " + Threads(s, "thread")
+	case s.InStore():
+		return phrases[verdict.Store]
+	case len(s.Settings) == len(settings(v)):
+		return "in the mean of the speed-ups"
 	}
-	c.ownMix = len(c.cases[Store]) > 0 && c.run.RanksByStore
-	if m := rank.New(c.run.StoreRun()); m != nil && !c.ownMix {
-		if c.cases[Store] = measured(m.Cases(m.Ends()...)); c.Baseline == "" || m.Baseline == c.facts.Baseline {
-			c.Baseline = m.Baseline
-		}
-	}
+	return "when measured " + phrasesOf(s.Settings)
 }
 
-// Columns returns the settings that the card shows. Runs of older releases have no Sessions.
-func (c *Card) Columns() []Setting {
-	if len(c.cases[Sessions]) == 0 {
-		return []Setting{Alone, Trace, Store}
-	}
-	return []Setting{Alone, Trace, Sessions, Store}
-}
+// Conditions says on how many CPUs and at which transaction time a figure holds.
+func Conditions(f *verdict.Figure) string { return "on " + format.Plural(f.CPUs, "CPU") + takes(f) }
 
-// measured drops the cases that no variant ran in full.
-func measured(cases []rank.Case) []rank.Case {
-	return slices.DeleteFunc(cases, func(b rank.Case) bool { return len(b.Entries) == 0 })
-}
-
-// relate sets the speed-ups in one setting.
-func (c *Card) relate(s Setting) {
-	base := rank.Overall(c.cases[s], c.Baseline, math.MaxInt)
-	var families []string
-	for _, b := range c.cases[s] {
-		families = addOnce(families, b.Row.Workload)
-	}
-	for _, l := range c.Lines {
-		if l.weights[s] = 1; c.facts.Named { // each workload that the user has named counts the same
-			l.weights[s] = max(len(families), 1)
-		}
-		mean := rank.Overall(c.cases[s], l.Variant, math.MaxInt)
-		if l.rates[s] = mean.Rates; mean.Rates != nil && base.Rates != nil {
-			l.Speedups[s] = Speedup{mean.Rates.Over(base.Rates), mean.Unreliable}
-		}
-	}
-}
-
-// Over returns the throughput of l over that of other. N is 0 if either lacks the setting.
-// Medians of ratios are not transitive, so the estimate is the one that a reader gets from the table.
-func (l *Line) Over(other *Line, s Setting) stats.Summary {
-	return tabled(l.paired(other, s), l.Speedups[s].Summary, other.Speedups[s].Summary)
-}
-
-// lead is like [Line.Over], for the mean of some settings.
-func (c *Card) lead(l, other *Line, settings []Setting) stats.Summary {
-	if len(settings) == 1 {
-		return l.Over(other, settings[0])
-	}
-	base := c.Line(c.Baseline)
-	return tabled(l.paired(other, settings...), l.paired(base, settings...), other.paired(base, settings...))
-}
-
-// tabled gives a ratio the quotient of two speed-ups as its estimate, if both exist.
-func tabled(ratio, speedup, other stats.Summary) stats.Summary {
-	if speedup.N == 0 || other.N == 0 {
-		return ratio
-	}
-	return recentred(ratio, speedup.Median/other.Median)
-}
-
-// paired is the median of the ratios within a round. It prefers the rounds of the final.
-func (l *Line) paired(other *Line, settings ...Setting) stats.Summary {
-	if slices.Equal(settings, []Setting{Store}) && l.final != nil && other.final != nil {
-		return l.final.Over(other.final)
-	}
-	return l.mean(settings).Over(other.mean(settings))
-}
-
-// BestRival returns the fastest variant of another design in a setting, recommended or not, or nil.
-func (c *Card) BestRival(of *Line, s Setting) (rival *Line) {
-	lowest := math.Inf(1)
-	for _, l := range c.rivals() {
-		if r := of.Over(l, s); r.N > 0 && r.Median < lowest && !l.sameDesign(of) {
-			rival, lowest = l, r.Median
-		}
-	}
-	return rival
-}
-
-func (l *Line) sameDesign(other *Line) bool { return l.Family == other.Family }
-
-func names(lines []*Line) (names []string) {
-	for _, l := range lines {
-		names = append(names, l.Variant)
-	}
-	return names
-}
-
-// only returns the lines that keep selects.
-func only(lines []*Line, keep func(*Line) bool) []*Line {
-	return slices.DeleteFunc(slices.Clone(lines), func(l *Line) bool { return !keep(l) })
+func takes(f *verdict.Figure) string {
+	return when(f.Transaction > 0, " when a transaction takes "+duration(f.Transaction))
 }

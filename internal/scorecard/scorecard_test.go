@@ -12,6 +12,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/verdict"
 )
 
 func TestText(t *testing.T) {
@@ -22,7 +23,7 @@ func TestText(t *testing.T) {
 	}{
 		"a winner": {func(*result.Run) {}, []string{
 			"epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0% 12 µs 1.3 s 5.0 MiB steady", "Choose epoch: ", "xbench explore",
-			"it has 2.62× the throughput of rwmutex in the mean", "1.20× the throughput of sharded (tpc-b/rows=100000)",
+			"it has 2.62× the throughput of rwmutex in the mean", "1.20× the throughput of sharded (tpc-b, 2 workers)",
 		}, []string{"busy", "Not recommended"}},
 		"growth": {func(r *result.Run) { r.Endurance[epoch].Grows, r.Endurance[epoch].BytesPerTxn = true, 16.2 },
 			[]string{"Choose sharded", "epoch grows by 16 bytes per transaction"}, nil},
@@ -73,7 +74,7 @@ func TestFamilyCountsOnce(t *testing.T) {
 			r.Rows = append(r.Rows, scorecardtest.Row(d.Name, "txn-snapshot", 2, 13, d.Alone*d.Alone, result.Param{Key: "active", Value: strconv.Itoa(active)}))
 		}
 	}
-	if got := New(r, nil).Line("epoch").Speedups[Alone].Median; math.Abs(got-8) > 1e-9 {
+	if got := verdict.Decide(r).Line("epoch").Columns[verdict.Alone].Median; math.Abs(got-8) > 1e-9 {
 		t.Errorf("the mean of 4 and a family at 16 is %v, want 8", got)
 	}
 }
@@ -85,7 +86,7 @@ func TestNoWarningIsDropped(t *testing.T) {
 	for i := 3; i < 10; i++ {
 		r.Endurance[i].Grows = true
 	}
-	text := New(r, nil).Text(false)
+	text := Text(verdict.Decide(r), false, 100)
 	tooWide := func(l string) bool { return format.Width(l) > 100 }
 	if slices.ContainsFunc(strings.Split(text, "\n"), tooWide) || strings.Contains(text, "\x1b") ||
 		strings.Count(text, "Warning: A caveat") != 40 || strings.Count(flatText(r), "grows by") != 7 {

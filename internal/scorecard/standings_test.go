@@ -1,13 +1,13 @@
 package scorecard
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"xidlab/harness/result"
 	"xidlab/internal/oltp"
+	"xidlab/internal/verdict"
 )
 
 // defaultRun returns a new run in which the store stage decides.
@@ -20,7 +20,7 @@ func defaultRun(store string) *result.Run {
 // order lists the standings. A star marks those with a colour.
 func order(r *result.Run) string {
 	var list []string
-	for _, s := range Ranking(r, nil).Standings() {
+	for _, s := range verdict.Decide(r).Standings {
 		list = append(list, s.Variant+map[bool]string{true: "*"}[s.Marked])
 	}
 	return strings.Join(list, " ")
@@ -64,7 +64,8 @@ func TestShortTable(t *testing.T) {
 		{Variant: "readview", Operations: 9}}
 	r.Endurance = []result.Endurance{{Variant: "readview", Grows: true}}
 	says(t, flatText(r), "variant speed-up over rwmutex commits/s check epoch 2.00±0% 4.00M pass "+
-		"readview 1.50±0% 3.00M grows rwmutex 1.00 2.00M - sharded 0.50±0% 1.00M vacuous In-memory mix; 2 CPUs.|"+
+		"readview 1.50±0% 3.00M grows rwmutex 1.00 2.00M - sharded 0.50±0% 1.00M vacuous In-memory mix; 2 and 8 "+
+		"workers.|"+
 		"when a transaction takes 500 ns.|The check of sharded was vacuous")
 	r.Final = storeRows("mix 2 rwmutex=2 epoch=6 sharded=1; mix 8 rwmutex=2 epoch=6 sharded=1")
 	says(t, flatText(r), "epoch 3.00±0% 12.0M pass|rwmutex 1.00 4.00M")
@@ -107,28 +108,14 @@ func TestNamedBaseline(t *testing.T) {
 	says(t, flatText(r), "Choose epoch: it has 0.25× the throughput of hekaton on short|cover only a part")
 }
 
-func TestCurveHasTheMarkedDesigns(t *testing.T) {
-	const speeds = " 2 rwmutex=1 a=5 b=4 c=3 d=2.5 engine=2"
-	r := defaultRun("mix" + speeds)
-	r.Work = storeRows("ycsb-a/work=0" + speeds + "; ycsb-a/work=20us" + speeds)
-	w, cases := Ranking(r, nil).Curve()
-	var got []string
-	for _, p := range w.Points {
-		got = append(got, fmt.Sprintf("%s@%s=%.0f", p.Variant, p.Value, p.OverBaseline.Median))
-	}
-	const want = "[a@0=5 a@20us=5 engine@0=2 engine@20us=2 b@0=4 b@20us=4 c@0=3 c@20us=3]"
-	if fmt.Sprint(got) != want || cases != "ycsb-a on 2 workers" {
-		t.Errorf("%v of %s", got, cases)
-	}
-}
-
 func TestLongReaderLeadsWithMemory(t *testing.T) {
 	held := func(text, swept string) *result.Run {
 		r := ownMixRun(text, swept)
 		for i, row := range r.Rows {
 			if _, ok := row.Param("hold"); ok {
 				mib := float64(len(row.Variant) * len(row.FullName()))
-				r.Rows[i].Metrics = []result.Metric{{Name: HeapGrowth, Value: mib}, {Name: oltp.RetainedVersions, Value: 1e3 * mib}}
+				r.Rows[i].Metrics = []result.Metric{{Name: verdict.HeapGrowth, Value: mib},
+					{Name: oltp.RetainedVersions, Value: 1e3 * mib}}
 			}
 		}
 		return r
@@ -172,22 +159,14 @@ func TestHeadlineClaimsNoMoreThanItsInterval(t *testing.T) {
 	}
 }
 
-// Each value needs a whole ranking, and the verdict asks for them often.
-func TestValuesAreRankedOnce(t *testing.T) {
-	c := Ranking(ownMixRun("ycsb-a 2 stamps=1 pipeline=2; ycsb-a/ops=9 2 stamps=1 pipeline=2", "ops"), nil)
-	if c.values()[0] != c.adoptable().values()[0] {
-		t.Error("a value is ranked again")
-	}
-}
-
 func TestConflictsAndSharedCPUsAreWarnings(t *testing.T) {
 	r := namedRun("mix 2 rwmutex=1 epoch=2; a 8 rwmutex=1 epoch=2")
 	r.Facts.Procs, r.Rows[1].Metrics = 2, []result.Metric{{Name: "write-conflicts-percent", Value: 60}}
-	says(t, strings.Join(Ranking(r, nil).Warnings(), " "), "end in a write conflict on mix with 2 threads|shared CPUs")
-	if r.Facts.Procs, r.Rows[1].Metrics = 8, nil; slices.ContainsFunc(Ranking(r, nil).Warnings(), func(w string) bool {
+	says(t, strings.Join(Warnings(verdict.Decide(r)), " "), "end in a write conflict on mix with 2 threads|shared CPUs")
+	if r.Facts.Procs, r.Rows[1].Metrics = 8, nil; slices.ContainsFunc(Warnings(verdict.Decide(r)), func(w string) bool {
 		return w != "This run did not check correctness."
 	}) {
-		t.Error(Ranking(r, nil).Warnings())
+		t.Error(Warnings(verdict.Decide(r)))
 	}
 }
 
@@ -209,7 +188,9 @@ func TestNoVerdictWithoutSamples(t *testing.T) {
 func TestDefaultOutputIsShort(t *testing.T) {
 	const finalists = " 2 rwmutex=1 epoch=2.05 osic=1.6,2.1,2.1 hekaton=2.1 pipeline=1.9,2.1"
 	const others = " sharded=1 epoch-tsc=2 epoch-recycle=2 epoch-ordered=2 procarray=1 readview=1 commitcache=1"
-	store := func(speeds string) string { return "ycsb-a" + speeds + "; ycsb-b" + speeds + "; tpc-b" + speeds }
+	store := func(speeds string) string {
+		return "ycsb-a" + speeds + "; ycsb-b" + speeds + "; tpc-b" + speeds + "; tpc-b 256" + speeds[len(" 2"):]
+	}
 	r := defaultRun(store(finalists + others))
 	r.Rows, r.Final = rows("log 2 rwmutex=1 epoch=1 hekaton=2"), storeRows(store(finalists))
 	r.Work = storeRows("ycsb-a/work=0" + finalists + "; ycsb-a/work=20us 2 rwmutex=1 epoch=1,1.2")
@@ -223,8 +204,9 @@ func TestDefaultOutputIsShort(t *testing.T) {
 			append(r.Endurance, result.Endurance{Variant: v})
 	}
 	const paths = 6 // words in the last three lines of xbench run
-	text := Ranking(r, nil).Text(false)
-	says(t, strings.Join(strings.Fields(text), " "), "no clear lead|too imprecise|without them|on the trace")
+	text := Text(verdict.Decide(r), false, 100)
+	says(t, strings.Join(strings.Fields(text), " "),
+		"no clear lead|too imprecise|have no xids|On log, epoch has 0.50× that of hekaton|256 workers")
 	if n := len(strings.Fields(text)) + paths; n > 160 {
 		t.Errorf("%d words:\n%s", n, text)
 	}

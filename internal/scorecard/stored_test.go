@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/internal/verdict"
 )
 
 // otherRule makes each stored ranking choose its slowest variant, as a release with another rule might have.
 func otherRule(r *result.Run) *result.Run {
-	r.Choices = Choices(r)
+	r.Choices = verdict.Decide(r).Choices
 	for i, c := range r.Choices {
 		r.Choices[i].Tied, r.Choices[i].Chosen = c.Ranked, c.Ranked[len(c.Ranked)-1:]
 	}
@@ -22,12 +23,12 @@ func TestChoicesAreRecorded(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 epoch=2 hekaton=2.02")
 	r.Work = storeRows("ycsb-a/work=0 2 rwmutex=1 epoch=2 hekaton=2; ycsb-a/work=20us 2 rwmutex=1 epoch=1 hekaton=1")
 	before := flatText(r)
-	r.Choices = Choices(r)
+	r.Choices = verdict.Decide(r).Choices
 	const want = "{ [rwmutex epoch hekaton] [store] decided [hekaton epoch rwmutex] [hekaton epoch] [epoch] 24 6}"
 	if fmt.Sprint(r.Choices[0]) != want || !strings.Contains(fmt.Sprint(r.Choices), "{work=20us [rwmutex epoch hekaton] ") {
 		t.Error(r.Choices)
 	}
-	if flatText(r) != before || !reflect.DeepEqual(Choices(r), r.Choices) {
+	if flatText(r) != before || !reflect.DeepEqual(verdict.Decide(r).Choices, r.Choices) {
 		t.Errorf("the stored choices change the verdict:\n%s\n%s", before, flatText(r))
 	}
 }
@@ -35,13 +36,14 @@ func TestChoicesAreRecorded(t *testing.T) {
 func TestStoredChoicesOutrankTheRule(t *testing.T) {
 	r := otherRule(defaultRun("mix 2 rwmutex=1 sharded=2 epoch=3"))
 	says(t, answer(r), "Choose rwmutex")
-	says(t, strings.Join(Ranking(r, []string{"epoch"}).Recommendation(), " "), "Choose sharded")
+	says(t, strings.Join(Recommendation(verdict.Decide(verdict.Excluding(r, []string{"epoch"}))), " "),
+		"Choose sharded")
 	says(t, answer(r.Without([]string{"sharded"})), "Choose epoch")
 	r.Partial, r.Concluded = true, false
 	says(t, answer(r), "the run is incomplete")
 
 	r = otherRule(ownMixRun("ycsb-a/ops=1 2 rwmutex=1 a=2 b=3; ycsb-a/ops=2 2 rwmutex=1 a=3 b=2", "ops"))
-	says(t, answer(r), "At ops=1, choose a, with 2.00×|At ops=2, choose b, with 2.00×")
+	says(t, answer(r), "At ops=1, choose rwmutex: |At ops=2, choose rwmutex: ")
 }
 
 func TestDamagedChoicesAreIgnored(t *testing.T) {

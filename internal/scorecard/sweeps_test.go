@@ -1,6 +1,7 @@
 package scorecard
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,15 +9,19 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/verdict"
 )
 
-func outline(sweeps []Sweep, variant string) string {
+func sweeps(r *result.Run) []verdict.Sweep { return verdict.Sweeps(r, verdict.Decide(r)) }
+
+func outline(sweeps []verdict.Sweep, variant string) string {
 	var parts []string
 	for _, w := range sweeps {
 		for _, p := range w.Points {
 			if p.Variant == variant {
 				parts = append(parts, fmt.Sprintf("%s/%d@%s %.2f %.2f %s",
-					w.Row.Workload, w.Row.Threads, p.Value, p.OverBaseline.Median, p.OverRival.Median, p.Rival))
+					w.Row.Workload, w.Row.Threads, p.Value, p.OverBaseline.Median,
+					cmp.Or(p.OverRival, new(verdict.Figure)).Median, p.Rival))
 			}
 		}
 	}
@@ -26,10 +31,10 @@ func outline(sweeps []Sweep, variant string) string {
 func TestSweeps(t *testing.T) {
 	const want = "tpc-b/2@1 1.50 1.20 sharded; tpc-b/2@16 1.00 1.00 sharded"
 	r := scorecardtest.Run(scorecardtest.Three()...)
-	if got := outline(Sweeps(r), "epoch"); got != want {
+	if got := outline(sweeps(r), "epoch"); got != want {
 		t.Errorf("the store stage: %s", got)
 	}
-	if got := New(r, nil).Line("epoch").Speedups[Store].Median; got < 1.499 || got > 1.501 {
+	if got := verdict.Decide(r).Line("epoch").Columns[verdict.Store].Median; got < 1.499 || got > 1.501 {
 		t.Errorf("further lengths change the scorecard's store to %v", got)
 	}
 
@@ -39,15 +44,15 @@ func TestSweeps(t *testing.T) {
 		row.Params = append(slices.Clone(row.Params), result.Param{Key: "ops", Value: "1"})
 		selected.Rows = append(selected.Rows, row)
 	}
-	if got := outline(Sweeps(&selected), "epoch"); got != want {
+	if got := outline(sweeps(&selected), "epoch"); got != want {
 		t.Errorf("selected workloads: %s", got)
 	}
 
 	r.Checks[1].Violation = "wrong"
-	if got := outline(Sweeps(r), "epoch"); !strings.HasPrefix(got, "tpc-b/2@1 1.50 1.50 rwmutex") {
+	if got := outline(sweeps(r), "epoch"); !strings.HasPrefix(got, "tpc-b/2@1 1.50 1.50 rwmutex") {
 		t.Errorf("beside a rival that violates the contract: %s", got)
 	}
-	if r.Lengths = nil; len(Sweeps(r)) > 0 {
+	if r.Lengths = nil; len(sweeps(r)) > 0 {
 		t.Error("one length makes a sweep")
 	}
 }
@@ -59,7 +64,7 @@ func TestSweepsUseTheRecordedDefaults(t *testing.T) {
 		r.Rows[i].Facts = result.RowFacts{Kind: result.KindStore, Defaults: "/reads=60"}
 	}
 	values := map[string][]string{}
-	for _, w := range Sweeps(r) {
+	for _, w := range sweeps(r) {
 		values[w.Key] = w.Values()
 	}
 	if got := fmt.Sprint(values); got != "map[block:[16 8] reads:[60 80]]" {
@@ -72,12 +77,12 @@ func TestSweepHasOneRival(t *testing.T) {
 	r := namedRun("ycsb-a/ops=4 2 rwmutex=1 a=2 b=8 epoch=8 epoch-tsc=8; ycsb-a/ops=16 2 rwmutex=1.5 a=1 epoch=2 epoch-tsc=2")
 	for _, r.RanksByStore = range []bool{true, false} { // with a choice, and without
 		const want = "ycsb-a/2@4 1.00 0.50 a; ycsb-a/2@16 1.00 1.50 a | ycsb-a/2@4 8.00 4.00 a; ycsb-a/2@16 1.33 2.00 a"
-		if got := outline(Sweeps(r), "rwmutex") + " | " + outline(Sweeps(r), "epoch"); got != want {
+		if got := outline(sweeps(r), "rwmutex") + " | " + outline(sweeps(r), "epoch"); got != want {
 			t.Error(got)
 		}
 	}
 	r = namedRun("ycsb-a/ops=4 2 epoch=2 a=1; ycsb-a/ops=16 2 epoch=2")
-	says(t, outline(Sweeps(r), "epoch"), "2.00 a") // no rival has run all cases
+	says(t, outline(sweeps(r), "epoch"), "2.00 a") // no rival has run all cases
 	r = namedRun("ycsb-a/ops=4 2 epoch=2 hekaton=2.02; ycsb-a/ops=16 2 epoch=2 hekaton=2.02")
-	says(t, outline(Sweeps(r), "epoch"), "0.99 hekaton") // the choice is not the fastest
+	says(t, outline(sweeps(r), "epoch"), "0.99 hekaton") // the choice is not the fastest
 }

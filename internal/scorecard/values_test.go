@@ -8,6 +8,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
+	"xidlab/internal/verdict"
 )
 
 // withClasses adds the built-in engine with commit timestamps, and two of a user's.
@@ -46,8 +47,8 @@ func TestUsersClassComesFirst(t *testing.T) {
 		"stamps=1 pipeline=2":           "Choose pipeline" + opening + "|!needs xids",
 		"stamps=1 pipeline=2 hekaton=3": "hekaton has 1.50× the throughput of pipeline, but needs xids",
 		"stamps=1 epoch=3":              "Choose stamps if your rows|(no other such design|add pipeline|epoch has 3.00×",
-		"rwmutex=1 pipeline=2 epoch=4":  "Choose epoch: |epoch needs xids in the rows; without them, choose pipeline.",
-		"rwmutex=1 pipeline=4 epoch=2":  "Choose pipeline: it has 4.00×|!needs xids",
+		"rwmutex=1 pipeline=2 epoch=4":  "Choose epoch: |If your rows have no xids, choose pipeline.",
+		"rwmutex=1 pipeline=4 epoch=2":  "Choose pipeline: it has 4.00×|!xids",
 		"rwmutex=1 epoch=2":             "Choose epoch: |!xids",
 	} {
 		text := answer(ownMixRun("ycsb-a 2 "+speeds, ""))
@@ -56,8 +57,10 @@ func TestUsersClassComesFirst(t *testing.T) {
 		}
 	}
 	r := ownMixRun("ycsb-a 2 stamps=9 pipeline=2 epoch=3; ycsb-b 2 stamps=9 pipeline=1 epoch=3", "")
-	says(t, answer(r), "At worst, stamps has 4.50× the throughput of pipeline (ycsb-a on 2 workers).")
-	failed := func(variants ...string) string { return strings.Join(Ranking(r, variants).Recommendation(), " ") }
+	says(t, answer(r), "stamps has 4.50× the throughput of pipeline (ycsb-a, 2 workers).")
+	failed := func(variants ...string) string {
+		return strings.Join(Recommendation(verdict.Decide(verdict.Excluding(r, variants))), " ")
+	}
 	r.Checks = []result.Check{{Variant: "stamps"}, {Variant: "pipeline"}}
 	says(t, failed("stamps"), "Choose pipeline if your rows|(no other|!add pipeline|stamps violates the contract")
 	says(t, failed("stamps", "pipeline"), "Only epoch is left|epoch needs xids in the rows.|!choose pipeline")
@@ -68,7 +71,7 @@ func TestUsersClassEntersTheFinal(t *testing.T) {
 	r := withClasses(namedRun("txn 2 rwmutex=1"))
 	r.Scorecard, r.Facts.Named = true, false
 	r.Store = storeRows("ycsb-a 2 rwmutex=1 sharded=1 epoch=9 hekaton=9 pipeline=4 stamps=2 other=1")
-	if got := fmt.Sprint(Finalists(r)); got != "[rwmutex epoch hekaton pipeline stamps]" {
+	if got := fmt.Sprint(verdict.Finalists(r)); got != "[rwmutex epoch hekaton pipeline stamps]" {
 		t.Error(got)
 	}
 }
@@ -78,16 +81,16 @@ func TestEachValueHasAVerdict(t *testing.T) {
 		"ycsb-a/work=20us 1 rwmutex=1 sharded=0.5 epoch=1.04; ycsb-a/work=1ms 1 rwmutex=2 sharded=0.5 epoch=1"
 	r := ownMixRun(sweep, "work")
 	r.Rows = append(r.Rows, rows("txn 1 rwmutex=1 epoch=1")...)
-	says(t, answer(r), "Choose by the value of work (measured on 1 CPU). "+
-		"At work=0, choose epoch, with 4.00× (±0%) the throughput of rwmutex. "+
-		"At work=5us, choose sharded or epoch; the first has 2.00× (±0%) the throughput of rwmutex. "+
-		"At work=20us, epoch has no clear lead, with 1.04× (±0%) the throughput of rwmutex. "+
-		"At work=1ms, choose rwmutex, since epoch has only 0.50× (±0%) the throughput of rwmutex."+
+	says(t, answer(r), "Choose by the value of work (measured with 1 worker on 1 CPU). "+
+		"At work=0, choose epoch: it has 4.00× (±0%) the throughput of rwmutex when a transaction takes 500 ns. "+
+		"At work=5us, choose sharded or epoch: sharded has 2.00× (±0%) the throughput of rwmutex when|"+
+		"At work=20us, choose epoch or rwmutex: epoch has 1.04× (±0%) the throughput of rwmutex when|"+
+		"At work=1ms, choose rwmutex: epoch has 0.50× (±0%) the throughput of rwmutex when"+
 		"|!mean|!At worst|!xids|!Longer transactions")
 	says(t, summary.New(r).Text(nil), "!mean")
 	r.Scorecard = true
-	if c := New(r, nil); c.Cells(c.Line("epoch"))[4] != Missing || r.StoreRun().About().Swept != "" {
-		t.Errorf("the column of the store has a mean: %q", c.Cells(c.Line("epoch")))
+	if f := verdict.Decide(r).Line("epoch").Columns[verdict.Store]; f != nil || r.StoreRun().About().Swept != "" {
+		t.Errorf("the column of the store has a mean: %v", f)
 	}
 
 	stored := ownMixRun(sweep, "")
@@ -95,9 +98,10 @@ func TestEachValueHasAVerdict(t *testing.T) {
 	says(t, summary.New(stored).Text(nil), "geometric mean")
 
 	r = ownMixRun("ycsb-a 2 rwmutex=1 epoch=4; tpc-b 2 rwmutex=1 epoch=3; ycsb-a/work=1us 2 rwmutex=1 epoch=2", "work")
-	says(t, answer(r), "At ycsb-a, choose epoch, with 4.00×|At tpc-b, choose epoch, with 3.00×|At ycsb-a/work=1us, ")
+	says(t, answer(r), "At ycsb-a, choose epoch: it has 4.00×|At tpc-b, choose epoch: it has 3.00×|At "+
+		"ycsb-a/work=1us, ")
 	r.Rows = append(r.Rows, storeRows("tpc-b/work=1us 2 rwmutex=1 epoch=8")...)
-	says(t, answer(r), "At work=1us, choose epoch, with 4.00×|!At tpc-b")
+	says(t, answer(r), "At work=1us, choose epoch: it has 4.00×|!At tpc-b")
 	r.Rows = append(r.Rows, storeRows("ycsb-a/work=2us 2 rwmutex=1")...)
 	r.Rows[len(r.Rows)-1].Slices = nil
 	says(t, answer(r), "At work=1us|!work=2us,")
@@ -124,15 +128,17 @@ func TestValuesRespectObjections(t *testing.T) {
 func TestValuesStayInTheUsersClass(t *testing.T) {
 	r := ownMixRun("ycsb-a/ops=1 2 rwmutex=2 stamps=1 pipeline=3 epoch=9; "+
 		"ycsb-a/ops=2 2 rwmutex=2 stamps=6 pipeline=3 epoch=9", "ops")
-	says(t, answer(r), "At ops=1, choose pipeline, with 1.50× (±0%) the throughput of rwmutex, "+
-		"and 3.00× (±0%) that of stamps|give -baseline stamps.")
+	says(t, answer(r), "At ops=1, choose pipeline: it has 1.50× (±0%) the throughput of rwmutex|"+
+		"; pipeline has 3.00× (±0%) the throughput of stamps;|give -baseline stamps.")
 	named := ownMixRun("mix 2 epoch=1", "ops")
 	named.Rows, named.Facts.Baseline = r.Rows, "stamps"
-	says(t, answer(named), "among the designs for rows with commit timestamps and no xids (measured on 2 CPUs). "+
-		"At ops=1, choose pipeline, with 3.00× (±0%) the throughput of stamps; epoch has 9.00×. "+
-		"At ops=2, choose stamps, since pipeline has only 0.50× (±0%) the throughput of stamps; epoch has 1.50×.|"+
+	says(t, answer(named), "for rows with commit timestamps and no xids (measured with 2 workers on 2 CPUs). "+
+		"At ops=1, choose pipeline: it has 3.00× (±0%) the throughput of stamps|"+
+		"; epoch has 3.00× (±0%) the throughput of pipeline. "+
+		"At ops=2, choose stamps: pipeline has 0.50× (±0%) the throughput of stamps|"+
+		"; epoch has 1.50× (±0%) the throughput of stamps.|"+
 		"All variants but stamps and pipeline need xids in the rows.|!-baseline|!add pipeline")
-	says(t, answer(r.Without([]string{"pipeline"})), "At ops=1, choose stamps, with 0.50× (±0%)|"+
+	says(t, answer(r.Without([]string{"pipeline"})), "At ops=1, choose stamps (no other|it has 0.50× (±0%)|"+
 		"add pipeline to -variant")
 	r.Designs[len(designs)].Facts.Adapted = true
 	says(t, answer(r), "Your engine replaces the built-in pipeline|!add pipeline")
@@ -145,11 +151,12 @@ func TestCurveOverWork(t *testing.T) {
 	says(t, answer(r), "Longer transactions shrink the difference|!more work")
 	r.Work = storeRows("ycsb-a/work=0 2 rwmutex=1 epoch=2; ycsb-a/work=0 256 rwmutex=1 epoch=8; " +
 		"ycsb-a/work=20us 2 rwmutex=1 epoch=1,1.2; ycsb-a/work=20us 256 rwmutex=1 epoch=1,1.2")
-	says(t, answer(r), "Choose epoch: it has 3.00× the throughput of rwmutex when a transaction takes 670 ns, "+
+	says(t, answer(r), "Choose epoch: it has 3.00× the throughput of rwmutex on 2 CPUs when a transaction takes 670 "+
+		"ns, "+
 		"but no clear lead (1.10±10%) with 20 µs more work.|!Longer transactions")
-	says(t, flatText(r), "added to ycsb-a on 2 and 256 workers. At work=0, choose epoch, with 4.00×|"+
-		"At work=20us, epoch has no clear lead|This curve holds for 6 CPUs.")
-	if got := outline(Sweeps(r), "epoch"); !strings.Contains(got, "ycsb-a/256@0 8.00") {
+	says(t, flatText(r), "added to ycsb-a on 2 and 256 workers. At work=0, choose epoch: it has 4.00×|"+
+		"At work=20us, no winner: epoch has 1.10×|This curve holds for 6 CPUs.")
+	if got := outline(sweeps(r), "epoch"); !strings.Contains(got, "ycsb-a/256@0 8.00") {
 		t.Errorf("the plot has %s", got)
 	}
 }

@@ -14,9 +14,9 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
-	"xidlab/internal/scorecard"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/verdict"
 	"xidlab/variants"
 )
 
@@ -92,7 +92,7 @@ func TestOwnParametersFromRunToPlot(t *testing.T) {
 	contains(t, testfile.Read(t, "a.csv"), ",variant_workers", "pipe/workers=1000")
 	inv.says(t, oneSample+"-plots=false -o one -variant pipe,pipe/workers=1,1k -workload ycsb-a/rows=1k -threads 2,3",
 		exit.OK)
-	sweeps := scorecard.Sweeps(loadRun(t, resultFile(t, "one")))
+	sweeps := verdict.Sweeps(loadRun(t, resultFile(t, "one")), nil)
 	if len(sweeps) != 2 || len(sweeps[0].Values()) != 2 || sweeps[0].Points[0].Line != "pipe (default)" {
 		t.Errorf("%+v", sweeps)
 	}

@@ -14,6 +14,7 @@ import (
 	"xidlab/internal/scorecard"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	ranking "xidlab/internal/verdict"
 )
 
 var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471"}
@@ -30,9 +31,14 @@ func verdict(t *testing.T, title, file string) string {
 	for _, sentence := range page.Answer {
 		text += sentence.Plain() + "\n"
 	}
-	if card := scorecard.New(run, nil); card != nil {
-		for _, l := range card.Lines {
-			text += strings.Join(card.Cells(l), " | ") + "\n"
+	if run.Scorecard {
+		table := scorecard.WholeTable(ranking.Decide(run))
+		for _, l := range table.Lines {
+			var cells []string
+			for _, c := range table.Columns {
+				cells = append(cells, c.Cell(l))
+			}
+			text += strings.Join(cells, " | ") + "\n"
 		}
 	}
 	s, unreliable := summary.New(run), 0

@@ -11,7 +11,7 @@ import (
 	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // A record is one row of the table.
@@ -25,6 +25,7 @@ type record struct {
 	baseline                 string
 	p99                      float64 // or 0
 	conflicts                string
+	busy                     bool // external load has touched some of its samples
 	notes                    []string
 }
 
@@ -47,23 +48,22 @@ func records(r *result.Run) []record {
 			list = append(list, throughputs(stage.Name, stage.Of(r))...)
 		}
 	}
-	list = append(list, unmeasured(r)...)
-	violations := scorecard.Violations(r)
+	list = slices.Concat(list, unmeasured(r), standings(verdict.Decide(r)))
+	failed, facts := verdict.Failed(r), r.About()
 	for i := range list {
 		c := &list[i]
 		row := cmp.Or(c.row, &result.Row{Workload: parameter.Base(c.workload)})
-		c.params, c.workload = parameters(c.workload, scorecard.WorkloadSpecs(row), c.params), row.Workload
+		c.params, c.workload = parameters(c.workload, verdict.WorkloadSpecs(row), c.params), row.Workload
 		delete(c.params, "workers") // the column threads has them
-		for key, value := range parameters(c.variant, scorecard.VariantSpecs(r, c.variant), nil) {
+		for key, value := range parameters(c.variant, verdict.VariantSpecs(r, c.variant), nil) {
 			if r.Designs.Of(c.variant).Source != "" { // a user's key may be that of another column
 				key = "variant_" + key
 			}
 			c.params[key] = value
 		}
-		wrong := slices.ContainsFunc(violations, func(v scorecard.Violation) bool { return v.Variant == c.variant })
-		c.noteIf(wrong, "the variant violated the contract")
+		c.noteIf(slices.Contains(failed, c.variant), "the variant violated the contract")
 		c.noteIf(r.Partial && !r.Concluded, "partial run")
-		c.noteIf(r.Busy, "the machine was busy")
+		c.noteIf(c.busy || r.Busy && (!facts.MarksLoad || c.stage == "endurance"), "the machine was busy")
 		design := r.Designs.Of(c.variant)
 		c.noteIf(design.Models != "", "model of "+design.Models)
 	}
@@ -92,7 +92,7 @@ func parameters(name string, specs []parameter.Spec, others map[string]string) m
 // memory returns what each long reader costs.
 func memory(r *result.Run) (list []record) {
 	metrics := []struct{ name, unit string }{
-		{scorecard.HeapGrowth, "MiB of heap growth"}, {oltp.RetainedVersions, "old versions"},
+		{verdict.HeapGrowth, "MiB of heap growth"}, {oltp.RetainedVersions, "old versions"},
 	}
 	for _, row := range r.Measured() {
 		for _, m := range metrics {
@@ -128,8 +128,8 @@ func endurance(r *result.Run) (list []record) {
 		if len(rates) > 0 {
 			c.value = single(stats.Summarize(rates).Median)
 		}
-		c.noteIf(e.Grows, scorecard.Grows)
-		c.noteIf(e.Stalls, scorecard.Stalls)
+		c.noteIf(e.Grows, string(verdict.Grows))
+		c.noteIf(e.Stalls, string(verdict.Stalls))
 		c.noteIf(e.Short, "too short for a verdict")
 		c.noteIf(e.Violation != "", e.Violation)
 		list = append(list, c)
@@ -142,6 +142,35 @@ func recordOf(stage string, row *result.Row) record {
 		row: row}
 }
 
+func touched(samples []result.Slice) bool {
+	return slices.ContainsFunc(samples, func(s result.Slice) bool { return s.Busy })
+}
+
+// standings returns the short table of a verdict, or that of each value of a sweep. v may be nil.
+func standings(v *verdict.Verdict) (list []record) {
+	if v == nil {
+		return nil
+	}
+	if v.Swept {
+		for _, part := range v.Values {
+			list = append(list, standings(part)...)
+		}
+		return list
+	}
+	for _, l := range v.Standings {
+		if f := l.Speedup; f != nil {
+			c := record{stage: "verdict", variant: l.Variant, baseline: f.Over, ratio: f.Summary}
+			c.noteIf(l.Wins && v.Choice.Outcome != verdict.AllTie && v.Choice.Outcome != verdict.FewSamples,
+				"the choice")
+			c.noteIf(v.Choice.At != "", "at "+v.Choice.At)
+			c.noteIf(!l.Eligible(), string(l.Health()))
+			c.noteIf(f.Unreliable, "unreliable")
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
 // throughputs compares each case with the baseline in the same mode.
 func throughputs(stage string, r *result.Run) (list []record) {
 	matrices := map[string]*rank.Matrix{}
@@ -150,7 +179,7 @@ func throughputs(stage string, r *result.Run) (list []record) {
 			continue // it is among the failures
 		}
 		c := recordOf(stage, &row)
-		c.unit, c.value = cmp.Or(row.Unit, "op")+"s/s", r.Figures(&row).Rate
+		c.unit, c.value, c.busy = cmp.Or(row.Unit, "op")+"s/s", r.Figures(&row).Rate, touched(row.Slices)
 		if percent, ok := row.Metric("write-conflicts-percent"); ok {
 			c.conflicts = number(percent)
 		}
@@ -199,6 +228,7 @@ func responses(stage string, r *result.Run) (list []record) {
 			if ns, ok := response.Latency.At(0.5); ok {
 				c.value = single(ns)
 			}
+			c.busy = touched(response.Slices)
 			c.p99, _ = response.Latency.At(0.99)
 			c.noteIf(response.Saturated(), "did not keep up")
 			c.noteIf(r.Disturbed(&row, response.Slices...), "unreliable")

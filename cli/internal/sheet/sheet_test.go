@@ -19,9 +19,10 @@ func TestEveryStageHasItsRows(t *testing.T) {
 	r.Clients[0].Responses = []result.Response{{Rate: 1000, Unserved: 1, Latency: times}}
 	for variant, speed := range map[string]float64{"rwmutex": 2, "=1+1": 1} {
 		row := scorecardtest.Row(variant, "ycsb-a", 2, 3, speed, result.Param{Key: "flush", Value: "1ms"})
-		row.GC = "off"
+		row.GC, row.Slices[0].Busy = "off", variant == "rwmutex"
 		r.Rows = append(r.Rows, row)
 	}
+	r.Busy, r.Facts = true, &result.RunFacts{MarksLoad: true}
 	r.Skipped = []result.Skip{{Variant: "epoch", Workload: "retain", Lacks: "core.Retainer"}}
 	r.Failures = []result.Failure{{Variant: "sharded", Workload: "mixed", Threads: 2, Error: "lost"}}
 	rows, err := csv.NewReader(bytes.NewReader(CSV([]*result.Run{r}))).ReadAll()
@@ -33,7 +34,7 @@ func TestEveryStageHasItsRows(t *testing.T) {
 		stages[row[0]]++
 	}
 	want := map[string]int{"check": 3, "endurance": 3, "workloads": 8, "store": 9, "clients": 1, "final": 2,
-		"failed": 1, "skipped": 1}
+		"failed": 1, "skipped": 1, "verdict": 2}
 	if !maps.Equal(stages, want) {
 		t.Errorf("rows by stage: %v", stages)
 	}
@@ -42,6 +43,8 @@ func TestEveryStageHasItsRows(t *testing.T) {
 		"variant:'=1+1|mode:unpinned, gc off|samples:3|low:|ratio:0.5|ratio_high:|flush_us:1000|reads:50",
 		"stage:store|variant:sharded|shards:2|ops:16|note:the variant violated the contract",
 		"stage:clients|rate:1000|unit:ns|median:7|p99:90|note:did not keep up",
+		"variant:rwmutex|mode:unpinned, gc off|note:the machine was busy",
+		"stage:endurance|variant:epoch|note:the machine was busy",
 		"stage:skipped|median:|note:needs core.Retainer",
 	} {
 		matching := slices.Clone(rows[1:])

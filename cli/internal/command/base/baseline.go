@@ -8,7 +8,6 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/scorecard"
 	"xidlab/variants"
 )
 
@@ -50,8 +49,7 @@ func findBaseline(name string, variants []string) (string, error) {
 		name, format.Line(strings.Join(variants, ", ")))
 }
 
-// SetBaseline applies a -baseline flag to stored runs, of which one at least must have that variant. They keep their
-// choices.
+// SetBaseline applies a -baseline flag to stored runs, of which one at least must have that variant.
 func SetBaseline(name string, runs ...*result.Run) (err error) {
 	var variants []string
 	for _, r := range runs {
@@ -64,7 +62,7 @@ func SetBaseline(name string, runs ...*result.Run) (err error) {
 	for _, r := range runs {
 		facts := r.About()
 		facts.Baseline = name
-		r.Choices, r.Facts = scorecard.Choices(r), &facts
+		r.Facts = &facts
 	}
 	return nil
 }

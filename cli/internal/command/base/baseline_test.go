@@ -7,6 +7,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/verdict"
 )
 
 // Medians of ratios are not transitive: a is ahead of b over rwmutex, but behind it over b.
@@ -23,7 +24,7 @@ func TestAnotherBaselineKeepsTheChoice(t *testing.T) {
 	if err := SetBaseline("b", r); err != nil {
 		t.Fatal(err)
 	}
-	if got := scorecard.Ranking(r, nil).Recommendation()[0]; !strings.HasPrefix(got, "Choose a or b: a has 0.78×") {
+	if got := scorecard.Headline(verdict.Decide(r)); !strings.HasPrefix(got, "Choose a or b: a has 0.78×") {
 		t.Error(got)
 	}
 }

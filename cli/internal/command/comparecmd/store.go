@@ -7,7 +7,7 @@ import (
 
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
-	"xidlab/internal/scorecard"
+	ranking "xidlab/internal/verdict"
 )
 
 // A finding compares the workloads stage, and beside it the store stage. Each has its own joint confidence, so the
@@ -49,7 +49,7 @@ func withStore(a, b *result.Run, o compare.Options, ofStore func(*result.Run) []
 // pairedRows returns the final if it has both variants, and else the first samples.
 // Only the rows of one stage are paired.
 func pairedRows(r *result.Run, a, b string) []result.Row {
-	if finalists := scorecard.FinalCases(r).Variants(); slices.Contains(finalists, a) && slices.Contains(finalists, b) {
+	if finalists := ranking.FinalCases(r).Variants(); slices.Contains(finalists, a) && slices.Contains(finalists, b) {
 		return r.Final
 	}
 	return r.Store

@@ -76,7 +76,7 @@ EXIT CODES
 			}
 			files = []string{newest}
 		}
-		runs, err := f.load(files)
+		runs, err := f.load(inv, files)
 		if err != nil {
 			return exit.UsageError(err)
 		}
@@ -243,12 +243,13 @@ func (f *plotFlags) drawSome(inv *base.Invocation, files []string, runs []*resul
 }
 
 // load returns the part of each run that -variant and -mode select.
-func (f *plotFlags) load(files []string) (runs []*result.Run, err error) {
+func (f *plotFlags) load(inv *base.Invocation, files []string) (runs []*result.Run, err error) {
 	for _, file := range files {
 		r, err := result.Load(file)
 		if err != nil {
 			return nil, err
 		}
+		r = base.Judged(r, inv.SavedEvidence(filepath.Dir(file)))
 		if r, err = onlyVariants(r, f.variant); err == nil {
 			r, err = onlyMode(r, f.mode)
 		}

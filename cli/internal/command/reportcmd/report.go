@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/render"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -61,7 +63,7 @@ EXIT CODES
 		default:
 			return exit.UsageError(fmt.Errorf("-o %s: want a name that ends in .html or .md", *out))
 		}
-		files, err := reportFiles(paths)
+		files, err := reportFiles(inv, paths)
 		if err != nil {
 			return exit.UsageError(err)
 		}
@@ -84,12 +86,14 @@ EXIT CODES
 			return exit.EnvironmentError(err)
 		}
 		var said []string
+		width := render.Width(inv.Out, math.MaxInt) // a pipe gets each paragraph on one line
+		say := func(text string) { fmt.Fprint(inv.Out, format.Within(width, "", 2, text)) }
 		for _, a := range slices.Concat(r.Answer, r.Caveats) {
 			said = append(said, a.Plain())
-			fmt.Fprintln(inv.Out, a.Plain())
+			say(a.Plain())
 		}
 		for _, note := range format.Unsaid(designs.ModelNote(r.Variants), said) {
-			fmt.Fprintln(inv.Out, note)
+			say(note)
 		}
 		_, err = fmt.Fprintln(inv.Out, "\nreport   "+*out)
 		return err
@@ -98,7 +102,7 @@ EXIT CODES
 }
 
 // reportFiles loads the files of the paths, and the newest of each kind in folders.
-func reportFiles(paths []string) (files []report.File, err error) {
+func reportFiles(inv *base.Invocation, paths []string) (files []report.File, err error) {
 	if len(paths) == 0 {
 		return report.Find(base.ResultsDir, paperDir)
 	}
@@ -109,7 +113,9 @@ func reportFiles(paths []string) (files []report.File, err error) {
 			found, err = report.Folder(path)
 		} else {
 			var f report.File
-			f, err = report.Load(path)
+			if f, err = report.Load(path); f.Run != nil {
+				f.Run = base.Judged(f.Run, inv.SavedEvidence(filepath.Dir(path)))
+			}
 			found = []report.File{f}
 		}
 		if err != nil {

@@ -24,7 +24,9 @@ func (p *runPlan) budgetWorkloads(f *runFlags, full bool, begun *result.Run) {
 		if f.threads == "" {
 			planCurve(cfg, begun, f.quick)
 		}
-		only = slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool { return !base.SessionsOnly(v) })
+		only = slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
+			return !base.SessionsOnly(v)
+		})
 		favourScorecard(cfg, only, f.quick)
 	}
 	if flagset.IsSet(f.set, "duration") {
@@ -42,7 +44,7 @@ func (p *runPlan) budgetWorkloads(f *runFlags, full bool, begun *result.Run) {
 
 // budgetStore moves time from the workloads to the stages on the store. An older release's run gains no cases.
 func (p *runPlan) budgetStore(f *runFlags, begun *result.Run) {
-	if p.planStore(f); !begunByOlder(begun) {
+	if p.planStore(f, begun); !begunByOlder(begun) {
 		p.addStoreCurve(f.quick)
 	}
 	if p.final != nil && (len(begun.Rows) == 0 || begun.About().WorkCurve) {

@@ -47,6 +47,8 @@ const (
 	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
 	traceWeight   = 3
 	sessionWeight = 2 // likewise, with two workloads
+
+	responseSamples = 9 // their interval leaves out the lowest and the highest
 )
 
 // configure resolves the flags into a plan. begun is the interrupted run to continue, or an empty one.
@@ -64,6 +66,9 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	}
 	if cfg.Rates != nil && cfg.Paced {
 		return nil, exit.UsageError(errors.New("-rate and -pace both set the request rate: leave one of them out"))
+	}
+	if cfg.Rates != nil && (f.workload != "" || f.trace != "" || !f.store) && !f.costs {
+		cfg.ResponseSamples = responseSamples // otherwise the store has the response times of the verdict
 	}
 	variant := inv.WithBaseline(f.variant, f.baseline)
 	if f.costs {
@@ -128,7 +133,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 			pinned = flagset.PinnedFalse
 		}
 	}
-	if cfg.Modes, err = chosenModes(f, pinned); err != nil {
+	if cfg.Modes, err = chosenModes(f, pinned, cfg.ResponseSamples > 0); err != nil {
 		return nil, exit.UsageError(err)
 	}
 	if f.gc == "" && slices.ContainsFunc(cfg.Loads, holdsReader) { // such samples are too long to go without the Go GC
@@ -177,7 +182,8 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 
 // chosenModes returns each mode once. By default the first has the Go GC off, because
 // result files have their reference rows in that mode; the headline mode comes last.
-func chosenModes(f *runFlags, pinned flagset.Pinned) (modes []harness.Mode, err error) {
+// responses says that the verdict needs response times from that mode, which then has the Go GC on.
+func chosenModes(f *runFlags, pinned flagset.Pinned, responses bool) (modes []harness.Mode, err error) {
 	add := func(pinned bool, gc harness.GC) {
 		if m := (harness.Mode{Pinned: pinned, GC: gc}); !slices.Contains(modes, m) {
 			modes = append(modes, m)
@@ -199,7 +205,7 @@ func chosenModes(f *runFlags, pinned flagset.Pinned) (modes []harness.Mode, err 
 			add(false, gc)
 		}
 	}
-	if f.gc == "" && !f.quick && !f.costs && f.pinned != flagset.PinnedFalse {
+	if f.gc == "" && (responses || !f.quick && !f.costs && f.pinned != flagset.PinnedFalse) {
 		add(pinned != flagset.PinnedFalse, harness.GCBallast)
 	}
 	return modes, nil

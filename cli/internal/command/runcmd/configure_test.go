@@ -20,6 +20,7 @@ import (
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/endure"
+	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
@@ -294,10 +295,12 @@ func TestConfigure(t *testing.T) {
 		{runFlags{quick: true}, flagset.PinnedTrue, []harness.Mode{pinnedOff}},
 		{runFlags{pinned: flagset.PinnedFalse}, flagset.PinnedFalse, []harness.Mode{off}},
 		{runFlags{}, flagset.PinnedFalse, []harness.Mode{off, ballast}}, // pinning failed
+		{runFlags{quick: true, rate: "1k"}, flagset.PinnedTrue, []harness.Mode{pinnedOff, pinnedBallast}},
+		{runFlags{gc: "off", rate: "1k"}, flagset.PinnedTrue, []harness.Mode{pinnedOff}},
 		{runFlags{gc: "off"}, flagset.PinnedBoth, []harness.Mode{pinnedOff, off}},
 		{runFlags{gc: "ballast, off,off"}, flagset.PinnedTrue, []harness.Mode{pinnedBallast, pinnedOff}},
 	} {
-		if got, err := chosenModes(&c.flags, c.pinned); err != nil || !slices.Equal(got, c.want) {
+		if got, err := chosenModes(&c.flags, c.pinned, c.flags.rate != ""); err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("-gc %q, -quick %v, pinned %s: modes %v, %v; want %v", c.flags.gc, c.flags.quick, c.pinned, got, err, c.want)
 		}
 	}
@@ -362,11 +365,32 @@ func TestRunFactsByFlags(t *testing.T) {
 		}
 		p := planAfter(t, machineOf(2, 1), f, &c.begun)
 		if c.begun.Rows == nil {
-			c.want.Procs = 2
+			c.want.Procs, c.want.MarksLoad, c.want.StoreFirst = 2, true, true
 		}
 		ranks := c.want.OneRule && !c.want.Paced && !c.want.Costs
 		if p.facts.Builds = nil; !reflect.DeepEqual(p.facts, c.want) || p.ranksByStore != ranks {
 			t.Errorf("%q: %+v, want %+v; it ranks by the store: %v", c.args, p.facts, c.want, p.ranksByStore)
+		}
+	}
+}
+
+func TestADesignWithoutGuardsLeavesTheFinal(t *testing.T) {
+	mine := variants.Variant{Name: "mine", New: func() core.Manager { return struct{ core.Manager }{rwmutex.New()} }}
+	older := &result.Run{Rows: []result.Row{{Threads: 2}}, Stages: result.Stages{RanksByStore: true}}
+	for _, c := range []struct {
+		others int
+		begun  *result.Run
+		final  bool
+	}{{2, new(result.Run), true}, {1, new(result.Run), false}, {2, older, false}} {
+		inv := commandtest.Invocation(io.Discard, io.Discard)
+		inv.Variants = append(slices.Clone(variants.All[:c.others]), mine)
+		f, _ := newRunFlags(io.Discard)
+		plan, err := configure(inv, f, machineOf(2, 1), c.begun)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if (plan.final != nil) != c.final || (plan.onStore[workStage] != nil) != c.final {
+			t.Errorf("%+v: the stages are %v", c, plan.onStore)
 		}
 	}
 }

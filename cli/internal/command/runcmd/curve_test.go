@@ -93,7 +93,7 @@ func TestLateFinalKeepsItsReserve(t *testing.T) {
 func TestDetailsShowTheWholeCurve(t *testing.T) {
 	r, out := scorecardtest.Machine(4), new(strings.Builder)
 	p := &runPlan{workloads: new(harness.Config), output: runOutput{details: true}}
-	if err := printRun(commandtest.Invocation(out, nil), p, r.Without(r.Variants()[2:]), nil, nil); err != nil {
+	if err := printRun(commandtest.Invocation(out, nil), p, r.Without(r.Variants()[2:]), nil); err != nil {
 		t.Fatal(err)
 	}
 	curve := regexp.MustCompile(`tpc-b +×\S+ with 2, ×\S+ with 3, ×\S+ with 4`)

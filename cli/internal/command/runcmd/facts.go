@@ -23,7 +23,8 @@ func runFacts(f *runFlags, p *runPlan, begun *result.Run) result.RunFacts {
 	if len(begun.Rows) == 0 {
 		facts = result.RunFacts{Paced: p.workloads.Paced, Costs: f.costs, Reduces: true, Procs: p.machine.procs}
 		facts.OwnThreads, facts.Swept = f.threads != "", sweptKeys(p.workloads.Loads)
-		facts.OwnVariants = f.variant != ""
+		facts.OwnVariants, facts.StoreFirst = f.variant != "", true
+		facts.MarksLoad = true
 		facts.WorkCurve = p.onStore[workStage] != nil
 		facts.Thinned = len(p.workloads.Curve) > 0 || !facts.OwnThreads && p.machine.procs < len(p.machine.cpus)
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -18,27 +17,27 @@ import (
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // present writes the report and the plots if draw is set, and then prints the run.
 // Files come first, so a slow or closed standard output loses none of them.
-func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw bool) error {
+func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, evidence []report.File, draw bool) error {
 	r, stem := rec.Run(), base.PlotBase(rec.JSONPath())
 	paths := "results  " + rec.JSONPath() + "\n"
 	if plan.output.details {
 		paths += "         " + rec.BenchPath() + "  (for benchstat -col /variant)\n"
 	}
-	var answer, excluded []string
+	var answer []string
 	var fileErr error
 	if plan.output.costs == nil && len(r.Measured()) > 0 {
-		files := append(savedEvidence(inv, filepath.Dir(stem)), report.File{Path: rec.JSONPath(), Run: r})
-		own := r.Variants()
-		for _, v := range scorecard.Violations(r) {
+		files := append(evidence, report.File{Path: rec.JSONPath(), Run: r})
+		own := slices.Concat(r.Variants(), r.StoreRun().Variants())
+		for _, v := range verdict.Violations(r) {
 			own = append(own, v.Variant)
 		}
 		page, err := report.New(files, report.Options{Variants: base.Described(inv.Known()), Only: own})
 		if fileErr = err; err == nil {
-			excluded = page.Excluded
 			for _, sentence := range page.Answer {
 				answer = append(answer, sentence.Plain())
 			}
@@ -52,7 +51,7 @@ func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw boo
 	if fileErr != nil {
 		fileErr = exit.EnvironmentError(fileErr)
 	}
-	err := printRun(inv, plan, r, answer, excluded)
+	err := printRun(inv, plan, r, answer)
 	if err == nil {
 		w := inv.Out
 		if plan.output.json {
@@ -64,23 +63,6 @@ func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw boo
 		err = exit.EnvironmentError(fmt.Errorf("%w; the results are in %s", err, rec.JSONPath()))
 	}
 	return exit.Join(fileErr, err)
-}
-
-// savedEvidence loads the current ones of the files that -save wrote into dir.
-// A file that cannot be read gets a note, and must not cost the run its report.
-func savedEvidence(inv *base.Invocation, dir string) (files []report.File) {
-	stored, _ := result.List(dir) // saving the run has reported any error
-	for _, s := range slices.Backward(stored) {
-		if s.Kind == "" {
-			continue
-		}
-		if file, err := report.Load(s.Path); err != nil {
-			inv.Note("left out of the report: " + err.Error())
-		} else if file.Evidence != nil {
-			files = append(files, file)
-		}
-	}
-	return report.Current(files)
 }
 
 // writeDrawings writes the plots and the report, and returns the lines that name them.
@@ -110,16 +92,16 @@ func mainPlot(charts []*plot.Chart) *plot.Chart {
 }
 
 // printRun prints what the plan asks for. The verdict comes first.
-func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, excluded []string) (err error) {
+func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []string) (err error) {
 	out := plan.output
 	if out.json {
 		fmt.Fprint(inv.Log, plan.skippedUsers(r))
 	} else {
 		fmt.Fprint(inv.Out, plan.skippedUsers(r))
 	}
-	card := scorecard.Ranking(r, excluded)
+	card, width := verdict.Decide(r), render.Width(inv.Out, format.PageWidth)
 	if !out.json && out.costs == nil {
-		if _, err := io.WriteString(inv.Out, conclusion(card, r, answer, out.details)); err != nil {
+		if _, err := io.WriteString(inv.Out, conclusion(card, r, answer, out.details, width)); err != nil {
 			return err
 		}
 	}
@@ -152,7 +134,7 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, exclud
 		}
 	}
 	if err == nil && out.details {
-		err = render.Scaling(inv.Out, scorecard.StoreCurve(r))
+		err = render.Scaling(inv.Out, verdict.StoreCurve(r))
 	}
 	if err == nil && out.explain {
 		err = render.Explanation(inv.Out, r)
@@ -165,18 +147,18 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, exclud
 
 // conclusion returns the verdict. The matrix of speed-ups follows if the user has named cases that the short table does
 // not show. It stands for that table if the run has no ranking.
-func conclusion(card *scorecard.Card, r *result.Run, answer []string, details bool) (text string) {
+func conclusion(card *verdict.Verdict, r *result.Run, answer []string, details bool, width int) (text string) {
 	s := summary.New(r)
 	if card == nil {
 		for _, paragraph := range answer {
-			text += format.Paragraph("", 2, format.Line(paragraph))
+			text += format.Within(width, "", 2, format.Line(paragraph))
 		}
 		if s != nil {
 			text += "\n" + s.Text(nil)
 		}
 		return text + checkNotes(r)
 	}
-	switch text = card.Text(details); {
+	switch text = scorecard.Text(card, details, width); {
 	case details, s == nil, r.Scorecard && !r.About().Named:
 		return text
 	case r.Scorecard, len(s.Panels) > 1, len(s.Panels[0].Cases) > 1:

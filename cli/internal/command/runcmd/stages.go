@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -16,11 +17,12 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/pin"
+	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 	"xidlab/variants"
 )
 
@@ -32,6 +34,20 @@ type stagedRun struct {
 	top   pin.Topology
 	rec   *result.Recorder
 	notes []string
+
+	evidence []report.File // see judge
+	judged   bool
+}
+
+// judge records which variants the saved checks exclude. It reads these late, because they would enlarge the heap.
+func (s *stagedRun) judge() {
+	if !s.judged {
+		s.evidence, s.judged = s.SavedEvidence(filepath.Dir(s.rec.JSONPath())), true
+	}
+	if r := s.rec.Run(); r.Facts != nil {
+		facts := base.Judged(r, s.evidence).Facts
+		s.rec.Update(func(st *result.Stages) { st.Facts = facts })
+	}
 }
 
 // all returns an error that wraps harness.ErrBroken if any variant violated the contract.
@@ -53,12 +69,13 @@ func (s *stagedRun) all(ctx context.Context) error {
 	if err == nil {
 		err = s.sampleAll(ctx)
 	}
-	if err == nil {
+	if s.judge(); err == nil {
 		s.rec.Update(func(st *result.Stages) { st.Concluded = true })
 		r := s.rec.Run()
 		r.Partial = len(r.Failures) > 0 // as it is about to be saved
-		choices := scorecard.Choices(r)
-		s.rec.Update(func(st *result.Stages) { st.Choices = choices })
+		if v := verdict.Decide(r); v != nil {
+			s.rec.Update(func(st *result.Stages) { st.Choices = v.Choices })
+		}
 		if r.Partial {
 			err = s.rec.Save()
 		} else {
@@ -74,7 +91,7 @@ func (s *stagedRun) all(ctx context.Context) error {
 // violationsOf names the first violation of each variant.
 func violationsOf(r *result.Run) error {
 	var seen, texts []string
-	for _, v := range scorecard.Violations(r) {
+	for _, v := range verdict.Violations(r) {
 		if !slices.Contains(seen, v.Variant) {
 			first, _, _ := strings.Cut(v.Text, "\n")
 			seen, texts = append(seen, v.Variant), append(texts, format.Line(v.Variant+": "+first))
@@ -154,7 +171,7 @@ func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 func (s *stagedRun) sample(ctx context.Context, name string, planned *harness.Config, of []variants.Variant) (err error) {
 	cfg, show := *planned, render.NewProgress(s.Log)
 	defer show.Clear()
-	cfg.Clock, cfg.Progress = s.plan.workloads.Clock, show.Run
+	cfg.Clock, cfg.Progress, cfg.WatchLoad = s.plan.workloads.Clock, show.Run, s.WatchLoad
 	if cfg.Variants = base.Measured(slices.DeleteFunc(slices.Clone(of), s.unmeasurable(&cfg))); len(cfg.Variants) == 0 {
 		return nil
 	}
@@ -180,5 +197,5 @@ func (s *stagedRun) unmeasurable(cfg *harness.Config) func(variants.Variant) boo
 }
 
 func violates(r *result.Run, variant string) bool {
-	return slices.ContainsFunc(scorecard.Violations(r), func(v scorecard.Violation) bool { return v.Variant == variant })
+	return slices.ContainsFunc(verdict.Violations(r), func(v verdict.Violation) bool { return v.Variant == variant })
 }

@@ -8,11 +8,12 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/core"
 	"xidlab/harness"
+	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/oltp"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 	"xidlab/variants"
 )
 
@@ -23,15 +24,18 @@ const clients, clientRate = 64, 100_000
 const storeStage, curveStage, clientsStage, workStage, finalStage = "store", "curve", "clients", "work", "final"
 
 // planStore adds the stages on the store, and takes their time from the workloads.
-func (p *runPlan) planStore(f *runFlags) {
+func (p *runPlan) planStore(f *runFlags, begun *result.Run) {
 	main, total := p.workloads, p.workloads.Budget
 	store := storeConfig(f, main, p.variants)
 	p.store, p.onStore = store, map[string]*harness.Config{storeStage: store}
 	if p.ranksByStore {
 		p.clients = clientsConfig(*store, main.Rates, total/25)
 		p.onStore[clientsStage] = p.clients
+		if main.Rates != nil {
+			p.clients.ResponseSamples = responseSamples
+		}
 	}
-	if p.ranksByStore && !f.quick && main.Slices == 0 && p.storeDecides() {
+	if p.ranksByStore && !f.quick && main.Slices == 0 && p.storeDecides(begun) {
 		store.Budget, store.Weight, store.MinRounds = max(total/4, 1), nil, 0
 		final := *store
 		final.Loads, final.Budget = store.Loads[:len(oltp.Families())], max(total/3, 1)
@@ -40,12 +44,14 @@ func (p *runPlan) planStore(f *runFlags) {
 	main.Budget = max(total-(p.sampling()-main.Budget), 1)
 }
 
-// storeDecides reports whether the store stage decides the ranking. There must be several variants, all able to run
-// it, and the user must have named no workload of the store.
-func (p *runPlan) storeDecides() bool {
+// storeDecides reports whether the store stage decides the ranking. Several variants must be able to run it, and the
+// user must have named no workload of the store. In an older release's run, all variants must be able to run it.
+func (p *runPlan) storeDecides(begun *result.Run) bool {
 	lacks := func(m core.Manager) bool { return oltp.Supports(m, slices.Max(p.store.Threads)) != nil }
-	return len(p.variants) > 1 && !slices.ContainsFunc(p.workloads.Loads, onStore) &&
-		!slices.ContainsFunc(p.variants, func(v variants.Variant) bool { return lifecycle.Ask(v.New, lacks) })
+	unable := func(v variants.Variant) bool { return lifecycle.Ask(v.New, lacks) }
+	able := len(slices.DeleteFunc(slices.Clone(p.variants), unable))
+	return able > 1 && !slices.ContainsFunc(p.workloads.Loads, onStore) &&
+		(able == len(p.variants) || len(begun.Rows) == 0 || begun.About().StoreFirst)
 }
 
 // withholdsCSNs reports whether m has the methods of a Sequencer, for example by embedding, but does not count as one.
@@ -79,8 +85,9 @@ func (s *stagedRun) planFinal(cfg *harness.Config, left time.Duration) []variant
 
 // finalists also gives cfg enough rounds to rank them.
 func (s *stagedRun) finalists(cfg *harness.Config) []variants.Variant {
-	finalists := scorecard.Finalists(s.rec.Run())
-	cfg.MinRounds = stats.Need(scorecard.Confidence(len(finalists)))
+	s.judge()
+	finalists := verdict.Finalists(s.rec.Run())
+	cfg.MinRounds = stats.Need(verdict.Confidence(len(finalists)))
 	out := func(v variants.Variant) bool { return !slices.Contains(finalists, v.Name) }
 	return slices.DeleteFunc(slices.Clone(s.plan.variants), out)
 }

@@ -10,7 +10,7 @@ import (
 	"xidlab/harness/workload"
 	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
-	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // The points of the curve. A transaction of Badger in memory takes 20 to 100 µs.
@@ -20,7 +20,7 @@ var curveWork = []time.Duration{0, 5 * time.Microsecond, 20 * time.Microsecond, 
 // an eighth of the time, or what its fewest samples need. It is left out if the workloads would keep less than that.
 func (p *runPlan) planWork() {
 	cfg := *p.final
-	cfg.Loads, cfg.MinRounds = nil, stats.Need(scorecard.Confidence(usualFinalists))
+	cfg.Loads, cfg.MinRounds = nil, stats.Need(verdict.Confidence(usualFinalists))
 	for _, d := range curveWork {
 		cfg.Loads = append(cfg.Loads, p.final.Loads[0].(*oltp.Load).WithWork(d))
 	}

@@ -1,4 +1,4 @@
-package scorecard
+package verdict
 
 import (
 	"cmp"
@@ -33,11 +33,19 @@ type Point struct {
 	Line         string // the variant's name without the parameter
 	Value        string // "" if the parameter belongs to other variants
 	Rate         stats.Summary
-	OverBaseline Speedup
-	OverRival    Speedup
-	Rival        string // the same for all points of a parameter; see setRival
+	Unreliable   bool
+	OverBaseline *Figure
+	OverRival    *Figure // the rival is the same for all points of a parameter; see setRival
+	Rival        string
 
 	of rank.Case
+}
+
+// storeRun returns some cases on the store as a run of their own.
+func storeRun(r *result.Run, rows []result.Row) *result.Run {
+	store := r.StoreRun()
+	store.Rows = rows
+	return store
 }
 
 // StoreCases returns every case of the store stage as a run of its own, with all transaction lengths.
@@ -60,13 +68,9 @@ func StoreCurve(r *result.Run) *result.Run {
 
 // Sweeps returns the sweeps in the headline mode of r. For each parameter they come from one stage: from the
 // store stage if it belongs to a variant, and otherwise from the workloads that r selected. If that stage has none, they
-// come from the other. Sweeps leaves out the variants that violated the contract.
-func Sweeps(r *result.Run) []Sweep {
-	var failed []string
-	for _, v := range Violations(r) {
-		failed = append(failed, v.Variant)
-	}
-	r = r.Without(failed)
+// come from the other. Sweeps leaves out the variants that violated the contract. v is the verdict of r, or nil.
+func Sweeps(r *result.Run, v *Verdict) []Sweep {
+	r = r.Without(Failed(r))
 	var list []Sweep
 	for _, more := range [][]Sweep{
 		sweeps(r, false), sweeps(StoreCases(r), false), sweeps(storeRun(r, r.Work), false),
@@ -77,8 +81,8 @@ func Sweeps(r *result.Run) []Sweep {
 		})...)
 	}
 	choice, byKey := "", map[string][]*Point{}
-	if c := Ranking(r, nil); c != nil && c.choice.leader() != nil {
-		choice = c.choice.leader().Variant
+	if v != nil && v.Leader != nil {
+		choice = v.Leader.Variant
 	}
 	for _, w := range list {
 		for i := range w.Points {
@@ -110,14 +114,8 @@ func setRival(r *result.Run, choice string, points []*Point) {
 	}
 	rival := cmp.Or(rank.BestRival(r, choice, mean), rank.BestRival(r, choice, cases[0].Rates))
 	for _, p := range points {
-		p.Rival, p.OverRival = rival, p.over(rival)
+		p.Rival, p.OverRival = rival, inCase(r, p.of, p.Variant, rival)
 	}
-}
-
-func (p *Point) over(other string) Speedup {
-	b := p.of
-	unreliable := b.Entries[p.Variant].Unreliable || b.Entries[other].Unreliable
-	return Speedup{b.Rates(p.Variant).Over(b.Rates(other)), unreliable}
 }
 
 // Values returns the distinct values of the points.
@@ -221,9 +219,8 @@ func (w *Sweep) add(p Point, row *result.Row, specs []parameter.Spec) {
 func points(r *result.Run, b rank.Case, baseline string) (list []Point) {
 	for _, variant := range r.Variants() {
 		if b.Entries[variant].Row != nil {
-			p := Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), of: b}
-			p.OverBaseline = p.over(baseline)
-			list = append(list, p)
+			list = append(list, Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), of: b,
+				Unreliable: b.Entries[variant].Unreliable, OverBaseline: inCase(r, b, variant, baseline)})
 		}
 	}
 	return list

@@ -1,0 +1,135 @@
+package command
+
+import (
+	"encoding/csv"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/cli/internal/sheet"
+	"xidlab/harness/evidence"
+	"xidlab/harness/report"
+	"xidlab/harness/report/sample"
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
+	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
+	"xidlab/internal/verdict"
+)
+
+// chosenInCSV returns the variants that the table marks, by the value of a sweep.
+func chosenInCSV(t *testing.T, table string) map[string][]string {
+	t.Helper()
+	rows, err := csv.NewReader(strings.NewReader(table)).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	chosen := map[string][]string{}
+	for _, row := range rows {
+		if note, ok := strings.CutPrefix(row[slices.Index(rows[0], "note")], "the choice"); ok && row[0] == "verdict" {
+			at := regexp.MustCompile(`at ([^,]*)|$`).FindStringSubmatch(note)[1]
+			chosen[at] = slices.Sorted(slices.Values(append(chosen[at], row[2])))
+		}
+	}
+	return chosen
+}
+
+//ci:skip race,fallbacks -- It only prints.
+func TestAllOutputsNameOneChoice(t *testing.T) {
+	for seed := range uint64(testsize.Pick(40, 1000)) {
+		r := scorecardtest.Random(seed, verdict.Finalists)
+		v := verdict.Decide(r)
+		r.Choices = v.Choices
+		page, err := report.New([]report.File{{Run: r}}, report.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		terminal, inCSV := scorecard.Text(verdict.Decide(r), false, 1000),
+			chosenInCSV(t, string(sheet.CSV([]*result.Run{r})))
+		for _, paragraph := range page.Answer {
+			contains(t, terminal, paragraph.Plain()+"\n")
+		}
+		parts := []*verdict.Verdict{v}
+		if v.Swept {
+			parts = v.Values
+		}
+		for _, part := range parts {
+			ch := part.Choice
+			if ch.Outcome != verdict.Decided {
+				continue
+			}
+			stored := slices.ContainsFunc(r.Choices, func(s result.Choice) bool {
+				return s.At == ch.At && slices.Equal(s.Chosen, ch.Chosen)
+			})
+			opening := "Choose "
+			if ch.At != "" {
+				opening = "At " + ch.At + ", choose "
+			}
+			said := regexp.MustCompile("(?m)^" + opening + format.List(ch.Chosen, "or") +
+				"( if|:|\\.)").MatchString(terminal)
+			if !stored || !said || !slices.Equal(inCSV[ch.At], slices.Sorted(slices.Values(ch.Chosen))) {
+				t.Fatalf("seed %d: the choice is %v; stored: %v, in the table: %v, and\n%s", seed, ch, r.Choices,
+					inCSV, terminal)
+			}
+		}
+	}
+}
+
+// saveCheck writes the result of a check of epoch into dir, on the machine of the run.
+func saveCheck(t *testing.T, dir string, r *result.Run, after time.Duration, violation string) string {
+	t.Helper()
+	files := sample.Evidence()
+	f := files[slices.IndexFunc(files, func(f *evidence.File) bool { return f.Kind == evidence.KindCheck })]
+	f.Started, f.Env, f.Check.Subjects = r.Started.Add(after), r.Env, f.Check.Subjects[:1]
+	f.Check.Subjects[0].Subject, f.Check.Subjects[0].Violation = "epoch", violation
+	path, err := f.Write(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+//ci:skip race,fallbacks -- It mostly draws.
+func TestASavedCheckExcludesInEveryOutput(t *testing.T) {
+	dir, out := t.TempDir(), t.TempDir()
+	args := brief(dir, "-workload", "txn", "-variant", "rwmutex,sharded,epoch", "-slices", "6")
+	excluded := func(file string, want bool) {
+		t.Helper()
+		said, _ := succeed(t, "report", "-o", filepath.Join(out, "r.md"), file)
+		succeed(t, "plot", file, "-kind", "scorecard", "-o", filepath.Join(out, "p.svg"))
+		succeed(t, "plot", file, "-o", filepath.Join(out, "t.csv"))
+		svg, table := testfile.Read(t, filepath.Join(out, "p.svg")), testfile.Read(t, filepath.Join(out, "t.csv"))
+		got := []bool{strings.Contains(said, "epoch violates"), !strings.Contains(svg, ">epoch<"),
+			strings.Contains(table, "violated"), !strings.Contains(table, "verdict,,epoch,")}
+		if slices.Contains(got, !want) {
+			t.Errorf("excluded in the report, the plot and the table: %v, want %v", got, want)
+		}
+	}
+	succeed(t, args...)
+	before := resultFile(t, dir)
+	excluded(before, false)
+	saveCheck(t, dir, loadRun(t, before), -time.Hour, "lost commit")
+	excluded(before, true)
+
+	said, _ := succeed(t, args...)
+	contains(t, said, "epoch violates")
+	after, err := result.Newest(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := loadRun(t, after)
+	if len(r.Choices) == 0 || strings.Contains(fmt.Sprint(r.Choices), "epoch") {
+		t.Errorf("the stored choices are %v", r.Choices)
+	}
+	alone := filepath.Join(t.TempDir(), "run.json")
+	testfile.Write(t, alone, testfile.Read(t, after))
+	excluded(alone, true)
+	saveCheck(t, dir, r, time.Hour, "")
+	excluded(after, false)
+}

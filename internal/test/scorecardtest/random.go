@@ -1,0 +1,106 @@
+package scorecardtest
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"xidlab/harness/result"
+)
+
+// Random returns a concluded run without stored choices. It is a default run, a run of named workloads or a sweep. It
+// may have violations, exclusions, growth, missing cases, outliers, a damaged final and designs of a user.
+// finalists selects the variants of the final.
+func Random(seed uint64, finalists func(*result.Run) []string) *result.Run {
+	g := generator{Rand: rand.New(rand.NewPCG(seed, 116)), Run: Run(), speeds: map[string]float64{}}
+	g.RanksByStore, g.Facts = true, &result.RunFacts{OneRule: true, StoreFirst: g.chance(0.8), Procs: 2}
+	g.noise = []float64{0.01, 0.05, 0.25}[g.IntN(3)]
+	for _, d := range designs {
+		if g.chance(0.6) || len(g.variants) == 0 && d.Variant == "epoch" {
+			g.add(d)
+		}
+	}
+	rounds := []int{4, 7, 9, 12, 12}[g.IntN(5)]
+	switch g.IntN(4) {
+	case 0:
+		g.Scorecard, g.Facts.Named = false, true
+		g.Rows = g.rows(g.variants, rounds, []int{1, 2}, "txn", "session-txn", "session-guarded")
+	case 1:
+		g.Scorecard, g.Facts.Named, g.Facts.Swept = false, true, "ops"
+		g.Rows = g.rows(g.variants, rounds, []int{2, 16}, "ycsb-a/ops=1", "ycsb-a/ops=16")
+	default:
+		g.Rows = g.rows(g.variants, rounds, []int{1, 2}, "txn", "session-txn")
+		g.Store = g.rows(g.variants, rounds, []int{2, 16}, "ycsb-a", "tpc-b")
+		if field := finalists(g.Run); g.chance(0.8) {
+			g.Final = g.rows(field, 14, []int{2, 16}, []string{"ycsb-a", "tpc-b"}[g.IntN(5)/4:]...)
+			g.Work = g.rows(field, 9, []int{2}, "ycsb-a/work=0", "ycsb-a/work=20us")
+		}
+	}
+	if g.chance(0.3) { // as a later check does
+		g.Facts.Excluded = []string{g.variants[g.IntN(len(g.variants))]}
+	}
+	return g.Run
+}
+
+var designs = []result.Design{
+	{Variant: "rwmutex"}, {Variant: "sharded"}, {Variant: "epoch"},
+	{Variant: "epoch-tsc", Facts: result.DesignFacts{Family: "epoch"}},
+	{Variant: "hekaton", SessionsOnly: true},
+	{Variant: "pipeline", SessionsOnly: true, Facts: result.DesignFacts{Family: "pipeline", Timestamps: true}},
+	{Variant: "mine", Source: "1", Facts: result.DesignFacts{Family: "mine", Lacks: "core.Retainer"}},
+	{Variant: "stamps", Source: "2", SessionsOnly: true,
+		Facts: result.DesignFacts{Family: "stamps", Lacks: "core.Recoverer", Timestamps: true, Adapted: true}},
+}
+
+type generator struct {
+	*rand.Rand
+	*result.Run
+	variants []string
+	speeds   map[string]float64
+	noise    float64
+}
+
+func (g *generator) chance(p float64) bool { return g.Float64() < p }
+
+func (g *generator) add(d result.Design) {
+	if d.Variant == "stamps" && g.chance(0.5) { // such an engine changes the whole verdict
+		return
+	}
+	g.Designs, g.variants = append(g.Designs, d), append(g.variants, d.Variant)
+	g.speeds[d.Variant] = []float64{1, 2, 2.04, 2.2, 5}[g.IntN(5)]
+	check := result.Check{Variant: d.Variant, Operations: 1000}
+	if g.chance(0.1) {
+		check.Violation = "wrong"
+	}
+	g.Checks = append(g.Checks, check)
+	g.Endurance = append(g.Endurance, result.Endurance{Variant: d.Variant, Goroutines: 64, Planned: 5,
+		Grows: g.chance(0.1)})
+}
+
+// rows returns the cases of some workloads. A variant skips those that it cannot run, and now and then another.
+func (g *generator) rows(variants []string, rounds int, threads []int, workloads ...string) (rows []result.Row) {
+	for _, workload := range workloads {
+		name, setting, _ := strings.Cut(workload, "/")
+		var params []result.Param
+		if key, value, ok := strings.Cut(setting, "="); ok {
+			params = []result.Param{{Key: key, Value: value}}
+		}
+		for _, n := range threads {
+			for _, variant := range variants {
+				row := Row(variant, name, n, rounds, g.speeds[variant]*math.Exp(0.2*g.NormFloat64()), params...)
+				for i := range row.Slices {
+					if row.Slices[i].Seconds *= math.Exp(g.noise * g.NormFloat64()); g.chance(0.03) {
+						row.Slices[i].Seconds *= 6
+					}
+				}
+				unable := name == "txn" && g.Designs.SessionsOnly(variant) ||
+					variant == "mine" && slices.Contains([]string{"ycsb-a", "tpc-b"}, name)
+				if !unable && !g.chance(0.01) {
+					rows = append(rows, row)
+				}
+			}
+		}
+	}
+	return rows
+}

@@ -1,0 +1,199 @@
+package verdict
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/internal/rank"
+)
+
+// Decide returns the verdict of r. It returns nil if r ranks nothing, or if an older release has ranked it by the rule
+// of package summary.
+func Decide(r *result.Run) *Verdict { return decide(r, "") }
+
+// decide also serves each value of a parameter, which at names.
+func decide(r *result.Run, at string) *Verdict {
+	d := read(r, at)
+	if d == nil {
+		return nil
+	}
+	d.recommend()
+	d.tabulate()
+	d.readResponses()
+	d.decideValues()
+	d.readReader()
+	d.quote()
+	return d.Verdict
+}
+
+// A Violation is a breach of the contract that some stage of a run found.
+type Violation struct{ Variant, Text string }
+
+// Violations returns those of the check, of the endurance runs and of the workloads.
+func Violations(r *result.Run) (list []Violation) {
+	for _, c := range r.Checks {
+		list = append(list, Violation{c.Variant, c.Violation})
+	}
+	for _, e := range r.Endurance {
+		list = append(list, Violation{e.Variant, e.Violation})
+	}
+	list = slices.DeleteFunc(list, func(v Violation) bool { return v.Text == "" })
+	for _, f := range r.Failures {
+		list = append(list, Violation{f.Variant, f.Row + ": " + f.Error})
+	}
+	return list
+}
+
+// Failed returns the variants that violated the contract, in r or according to another file.
+func Failed(r *result.Run) []string {
+	failed := slices.Clone(r.About().Excluded)
+	for _, v := range Violations(r) {
+		failed = append(failed, v.Variant)
+	}
+	return failed
+}
+
+// Excluding returns a copy of r with these variants as its [result.RunFacts.Excluded].
+func Excluding(r *result.Run, variants []string) *result.Run {
+	marked, facts := *r, r.About()
+	marked.Facts, facts.Excluded = &facts, variants
+	return &marked
+}
+
+// A decider fills a verdict in.
+type decider struct {
+	*Verdict
+	at    string
+	facts result.RunFacts
+	all   []rank.Case // of the workloads, at every thread count
+	cases map[Setting][]rank.Case
+	final []rank.Case // see final.go
+}
+
+var settingOf = map[result.Kind]Setting{
+	result.KindCalls: Alone, result.KindTrace: Trace, result.KindStore: Store, result.KindLevels: Store,
+	result.KindSessions: Sessions, result.KindHorizon: Sessions,
+}
+
+// read gives each variant of r a line with its samples.
+func read(r *result.Run, at string) *decider {
+	if !r.Scorecard && !r.RanksByStore {
+		return nil
+	}
+	failed := Failed(r)
+	d := &decider{Verdict: &Verdict{Run: r.Without(failed), Rule: ruleOf(r)}, at: at, facts: r.About()}
+	line := func(variant string) *Line {
+		if facts := r.AboutVariant(variant); d.Line(variant) == nil {
+			d.Lines = append(d.Lines, &Line{Variant: variant, DesignFacts: facts, means: map[Setting]rank.Entry{},
+				Failed: slices.Contains(failed, variant), Users: facts.Adapted || r.Designs.Of(variant).Source != ""})
+		}
+		return d.Line(variant)
+	}
+	for i, check := range r.Checks {
+		line(check.Variant).Check = &r.Checks[i]
+	}
+	for _, variant := range slices.Concat(r.Variants(), r.StoreRun().Variants()) {
+		line(variant)
+	}
+	for _, skip := range r.Skipped {
+		line(skip.Variant)
+	}
+	for _, v := range Violations(r) {
+		line(v.Variant)
+	}
+	for i, e := range d.Run.Endurance {
+		line(e.Variant).Endurance = &d.Run.Endurance[i]
+	}
+	if len(d.Lines) == 0 {
+		return nil
+	}
+	d.collect()
+	for _, l := range d.Lines {
+		for s, cases := range d.cases {
+			l.means[s] = rank.Overall(cases, l.Variant, math.MaxInt)
+		}
+	}
+	d.readFinal()
+	return d
+}
+
+func ruleOf(r *result.Run) Rule {
+	switch facts := r.About(); {
+	case !r.RanksByStore:
+		return ByColumns
+	case facts.StoreFirst:
+		return StoreFirst
+	case facts.OneRule:
+		return OneRule
+	}
+	return ByStore
+}
+
+// collect sorts the cases into the settings. The means of a setting must be comparable, so
+// Alone and Sessions have only the cases that all of their variants ran. A variant that ran none is not among these.
+func (d *decider) collect() {
+	d.cases = map[Setting][]rank.Case{}
+	if m := rank.New(d.Run); m != nil {
+		counts := func(b rank.Case) bool { return d.facts.Named || d.Rule == ByColumns || !rank.Unequal(d.Run, b.Row) }
+		d.Baseline, d.all = m.Baseline, Only(measured(m.Cases(m.Threads...)), counts)
+		for _, b := range Only(measured(rank.WithoutFullTraces(m.Highest())), counts) {
+			s := settingOf[b.Row.About().Kind]
+			if d.cases[s] = append(d.cases[s], b); d.facts.Named {
+				d.Named = append(d.Named, b.Row)
+			}
+		}
+		for _, s := range []Setting{Alone, Sessions} {
+			ran := Only(d.Run.Variants(), func(v string) bool { return rank.Ran(d.cases[s], v) })
+			d.cases[s] = Only(d.cases[s], func(b rank.Case) bool { return len(b.Entries) >= len(ran) })
+		}
+	}
+	d.OwnMix = len(d.cases[Store]) > 0 && d.Rule >= ByStore
+	if m := rank.New(d.Run.StoreRun()); m != nil && !d.OwnMix {
+		if d.cases[Store] = measured(m.Cases(m.Ends()...)); d.Baseline == "" || m.Baseline == d.facts.Baseline {
+			d.Baseline = m.Baseline
+		}
+	}
+}
+
+// measured drops the cases that no variant ran in full.
+func measured(cases []rank.Case) []rank.Case {
+	return Only(cases, func(b rank.Case) bool { return len(b.Entries) > 0 })
+}
+
+// has reports whether l has a figure in each of the settings, and there is one at least.
+func (l *Line) has(settings ...Setting) bool {
+	lacks := func(s Setting) bool { return l.means[s].Rates == nil }
+	return l != nil && len(settings) > 0 && !slices.ContainsFunc(settings, lacks)
+}
+
+func (l *Line) hasFigure() bool {
+	return len(Only(Settings, func(s Setting) bool { return l.has(s) })) > 0
+}
+
+func (l *Line) inStore() bool { return l.has(Store) }
+
+func (l *Line) hasAllFeatures() bool { return l.Lacks == "" }
+
+func (l *Line) hasTimestamps() bool { return l.Timestamps }
+
+func (l *Line) isUsersEngine() bool { return l.Timestamps && l.Adapted }
+
+func (d *decider) hasPlainCalls(l *Line) bool { return !d.Run.Designs.SessionsOnly(l.Variant) }
+
+// defaultAmong returns the default variant of l's design, if that is another one of the lines.
+func (l *Line) defaultAmong(lines []*Line) *Line {
+	return first(lines, func(other *Line) bool { return other != l && other.Variant == l.Family })
+}
+
+// lines returns those of the variants, in that order.
+func (d *decider) lines(variants []string) (lines []*Line) {
+	for _, variant := range variants {
+		lines = append(lines, d.Line(variant))
+	}
+	return lines
+}
+
+// BusyCPUs returns how many CPUs so many threads could use in r.
+func BusyCPUs(r *result.Run, threads int) int { return min(threads, cmp.Or(rank.CPUs(r), threads)) }

@@ -1,0 +1,70 @@
+package verdict
+
+import (
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/harness/stats"
+)
+
+// A Response has the response times of a variant at one rate.
+type Response struct {
+	result.Response
+	Case      *result.Row
+	Disturbed bool
+	// Quantiles has 0.5 and 0.99 in ns. It lacks one that is too noisy, and both if the variant did not keep up.
+	Quantiles map[float64]stats.Summary
+}
+
+// noisy is the spread beyond which the interval of a response time says too little.
+const noisy = 0.5
+
+// readResponses takes one case for the rates that the user has asked for. It is that of the clients if the store stage
+// decides, and otherwise the first of the verdict's cases that has intervals.
+func (d *decider) readResponses() {
+	clients := storeRun(d.Run, d.Run.Clients).Measured()
+	rows := Only(slices.Concat(clients, d.Run.Headline()), func(row *result.Row) bool {
+		return slices.ContainsFunc(row.Responses, func(r result.Response) bool { return len(r.Samples) > 0 })
+	})
+	counts := func(row *result.Row) bool {
+		return slices.ContainsFunc(d.Scope.Cases, func(c *result.Row) bool { return c.FullName() == row.FullName() })
+	}
+	if !d.OnStage(d.Scope) {
+		rows = append(Only(rows, counts), rows...)
+	}
+	for _, l := range d.Lines {
+		own := func(row *result.Row) bool { return row.Variant == l.Variant }
+		if i := slices.IndexFunc(clients, own); i >= 0 && len(d.responses(clients[i])) > 0 {
+			l.Client = &d.responses(clients[i])[0]
+		}
+		for _, row := range Only(rows, own) {
+			if row.FullName() == rows[0].FullName() && row.Threads == rows[0].Threads {
+				l.Responses = d.responses(row)
+			}
+		}
+	}
+}
+
+// responses leaves out the closed loop. A quantile gets the interval of its median in the samples. That interval grows
+// to include the quantile of all requests, so a few stalls make it noisy and are not hidden.
+func (d *decider) responses(row *result.Row) (list []Response) {
+	for _, x := range row.Responses {
+		r := Response{x, row, d.Run.Disturbed(row, x.Slices...), map[float64]stats.Summary{}}
+		for _, q := range []float64{0.5, 0.99} {
+			var times []float64
+			for _, sample := range x.Samples {
+				ns, _ := sample.At(q)
+				times = append(times, ns)
+			}
+			if ns, ok := x.Latency.At(q); ok && times != nil && !r.Disturbed && !x.Saturated() {
+				if s := recentred(stats.Summarize(times), ns); !s.Short() && s.Spread() <= noisy {
+					r.Quantiles[q] = s
+				}
+			}
+		}
+		if x.Rate > 0 {
+			list = append(list, r)
+		}
+	}
+	return list
+}
