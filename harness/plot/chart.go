@@ -30,6 +30,7 @@ type Chart struct {
 	title, subtitle string
 	caption         []string
 	caveats         []string // the sentences of caption that apply to other charts too
+	closing         string   // the last caveat, so that a caption that is cut loses it first
 	summary         string   // for the alt text, a sentence
 	figure          figure
 	xLabel, yLabel  string

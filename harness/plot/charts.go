@@ -36,7 +36,9 @@ func (d *drawing) charts() (charts []*Chart) {
 	for _, k := range Kinds() {
 		for _, c := range k.draw(d) {
 			c.Kind = k.Name
-			d.labelModels(c)
+			if d.labelModels(c); c.closing != "" {
+				c.caveat(c.closing)
+			}
 			charts = append(charts, c)
 		}
 	}

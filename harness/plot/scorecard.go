@@ -40,7 +40,7 @@ func (d *drawing) scorecard() []*Chart {
 		return nil
 	}
 	d.caption(c, "Whiskers: 95 % confidence interval, if there are enough samples. "+colourNote)
-	c.caveat(scorecard.Headline(v))
+	c.closing = scorecard.Headline(v)
 	c.caveat(strings.TrimSpace(scorecard.Caption(v) + " " + scorecard.ShortTable(v).Legend))
 	noteFailed(c, failedIn(v))
 	return c.dotted("figure")

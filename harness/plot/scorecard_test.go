@@ -30,7 +30,7 @@ func TestMainPlotPrintsTheVerdict(t *testing.T) {
 				}
 			}
 			failed := slices.ContainsFunc(v.Lines, func(l *verdict.Line) bool { return l.Failed })
-			if drawn++; !strings.Contains(c.caption[0], scorecard.Headline(v)) ||
+			if drawn++; c.closing != scorecard.Headline(v) ||
 				strings.Contains(c.caption[0], "violation") != failed {
 				t.Errorf("seed %d: the caption is %q", seed, c.caption[0])
 			}
@@ -61,8 +61,9 @@ func TestSlideAndCurveOfADefaultRun(t *testing.T) {
 		}
 	}
 	d := newDrawing(r)
-	if got := d.scorecard()[0].subtitle; !strings.Contains(got, "on 2 CPUs when a transaction takes 330 ns") {
-		t.Errorf("the slide has the subtitle %q", got)
+	if c := only(Charts(r), "scorecard")[0]; !strings.Contains(c.subtitle, "on 2 CPUs when a transaction takes 330 ns") ||
+		!strings.HasPrefix(c.caveats[len(c.caveats)-1], "Choose a: ") {
+		t.Errorf("the slide has the subtitle %q and the caveats %q", c.subtitle, c.caveats)
 	}
 	var got []string
 	c := d.workCurve()[0]

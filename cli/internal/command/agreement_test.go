@@ -33,7 +33,7 @@ func chosenInCSV(t *testing.T, table string) map[string][]string {
 	chosen := map[string][]string{}
 	for _, row := range rows {
 		if note, ok := strings.CutPrefix(row[slices.Index(rows[0], "note")], "the choice"); ok && row[0] == "verdict" {
-			at := regexp.MustCompile(`at ([^,]*)|$`).FindStringSubmatch(note)[1]
+			at := regexp.MustCompile(`^, at ([^,]*)|$`).FindStringSubmatch(note)[1]
 			chosen[at] = slices.Sorted(slices.Values(append(chosen[at], row[2])))
 		}
 	}

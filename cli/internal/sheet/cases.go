@@ -5,12 +5,14 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
+	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"
 )
 
@@ -157,6 +159,10 @@ func standings(v *verdict.Verdict) (list []record) {
 		}
 		return list
 	}
+	scope := strings.TrimSuffix(scorecard.Caption(v), ".")
+	if v.Gain != nil {
+		scope += "; " + scorecard.Conditions(v.Gain)
+	}
 	for _, l := range v.Standings {
 		if f := l.Speedup; f != nil {
 			c := record{stage: "verdict", variant: l.Variant, baseline: f.Over, ratio: f.Summary}
@@ -165,6 +171,7 @@ func standings(v *verdict.Verdict) (list []record) {
 			c.noteIf(v.Choice.At != "", "at "+v.Choice.At)
 			c.noteIf(!l.Eligible(), string(l.Health()))
 			c.noteIf(f.Unreliable, "unreliable")
+			c.notes = append(c.notes, scope)
 			list = append(list, c)
 		}
 	}

@@ -1,6 +1,7 @@
 package base
 
 import (
+	"path/filepath"
 	"slices"
 
 	"xidlab/harness/report"
@@ -8,9 +9,14 @@ import (
 	"xidlab/internal/verdict"
 )
 
-// SavedEvidence loads the current ones of the files that -save wrote into dir.
+// SavedEvidence loads the current ones of the files that -save wrote beside a result file. It reads each folder once.
 // A file that cannot be read gets a note, and must not cost a run its output.
-func (inv *Invocation) SavedEvidence(dir string) (files []report.File) {
+func (inv *Invocation) SavedEvidence(beside string) []report.File {
+	dir := filepath.Dir(beside)
+	files, known := inv.evidence[dir]
+	if known {
+		return files
+	}
 	stored, _ := result.List(dir) // whoever reads or writes a run there reports any error
 	for _, s := range slices.Backward(stored) {
 		if s.Kind == "" {
@@ -22,18 +28,22 @@ func (inv *Invocation) SavedEvidence(dir string) (files []report.File) {
 			files = append(files, file)
 		}
 	}
-	return report.Current(files)
+	if inv.evidence == nil {
+		inv.evidence = map[string][]report.File{}
+	}
+	inv.evidence[dir] = slices.Clip(report.Current(files))
+	return inv.evidence[dir]
 }
 
-// Judged returns r with the exclusions that the evidence beside it demands. Every command that prints a choice
+// Judged returns r with the exclusions that the evidence beside its file demands. Every command that prints a choice
 // gets them from here.
-func Judged(r *result.Run, evidence []report.File) *result.Run {
+func (inv *Invocation) Judged(r *result.Run, file string) *result.Run {
 	var own []string
 	for _, v := range verdict.Violations(r) {
 		own = append(own, v.Variant)
 	}
 	measured := slices.Concat(r.Variants(), r.StoreRun().Variants())
-	excluded := report.Excluded(append(slices.Clip(evidence), report.File{Run: r}))
+	excluded := report.Excluded(append(inv.SavedEvidence(file), report.File{Run: r}))
 	return verdict.Excluding(r, verdict.Only(excluded, func(v string) bool {
 		return slices.Contains(measured, v) && !slices.Contains(own, v)
 	}))

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"io"
 
+	"xidlab/harness/report"
 	"xidlab/variants"
 )
 
@@ -22,4 +23,6 @@ type Invocation struct {
 
 	GateReported bool   // see gatecmd.WithdrawReports
 	Verdict      string // the last line of the output, which follows that of an error; or ""
+
+	evidence map[string][]report.File // by folder; see SavedEvidence
 }

@@ -249,7 +249,7 @@ func (f *plotFlags) load(inv *base.Invocation, files []string) (runs []*result.R
 		if err != nil {
 			return nil, err
 		}
-		r = base.Judged(r, inv.SavedEvidence(filepath.Dir(file)))
+		r = inv.Judged(r, file)
 		if r, err = onlyVariants(r, f.variant); err == nil {
 			r, err = onlyMode(r, f.mode)
 		}

@@ -114,7 +114,7 @@ func reportFiles(inv *base.Invocation, paths []string) (files []report.File, err
 		} else {
 			var f report.File
 			if f, err = report.Load(path); f.Run != nil {
-				f.Run = base.Judged(f.Run, inv.SavedEvidence(filepath.Dir(path)))
+				f.Run = inv.Judged(f.Run, path)
 			}
 			found = []report.File{f}
 		}

@@ -22,7 +22,7 @@ import (
 
 // present writes the report and the plots if draw is set, and then prints the run.
 // Files come first, so a slow or closed standard output loses none of them.
-func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, evidence []report.File, draw bool) error {
+func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw bool) error {
 	r, stem := rec.Run(), base.PlotBase(rec.JSONPath())
 	paths := "results  " + rec.JSONPath() + "\n"
 	if plan.output.details {
@@ -31,7 +31,7 @@ func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, evidence
 	var answer []string
 	var fileErr error
 	if plan.output.costs == nil && len(r.Measured()) > 0 {
-		files := append(evidence, report.File{Path: rec.JSONPath(), Run: r})
+		files := append(inv.SavedEvidence(stem), report.File{Path: rec.JSONPath(), Run: r})
 		own := slices.Concat(r.Variants(), r.StoreRun().Variants())
 		for _, v := range verdict.Violations(r) {
 			own = append(own, v.Variant)

@@ -145,5 +145,5 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 	// After an interruption somebody is waiting for the prompt, and where files
 	// cannot be written there is no place for plots.
 	draw := (err == nil || errors.Is(err, harness.ErrBroken)) && out.costs == nil && out.plots
-	return exit.Join(err, present(inv, plan, rec, stages.evidence, draw))
+	return exit.Join(err, present(inv, plan, rec, draw))
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -17,7 +16,6 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/pin"
-	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
@@ -34,20 +32,12 @@ type stagedRun struct {
 	top   pin.Topology
 	rec   *result.Recorder
 	notes []string
-
-	evidence []report.File // see judge
-	judged   bool
 }
 
-// judge records which variants the saved checks exclude. It reads these late, because they would enlarge the heap.
+// judge records which variants the saved checks exclude.
 func (s *stagedRun) judge() {
-	if !s.judged {
-		s.evidence, s.judged = s.SavedEvidence(filepath.Dir(s.rec.JSONPath())), true
-	}
-	if r := s.rec.Run(); r.Facts != nil {
-		facts := base.Judged(r, s.evidence).Facts
-		s.rec.Update(func(st *result.Stages) { st.Facts = facts })
-	}
+	facts := s.Judged(s.rec.Run(), s.rec.JSONPath()).Facts
+	s.rec.Update(func(st *result.Stages) { st.Facts = facts })
 }
 
 // all returns an error that wraps harness.ErrBroken if any variant violated the contract.
