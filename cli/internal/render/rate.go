@@ -12,7 +12,7 @@ import (
 // Responses writes the response times of requests, if they were measured. It shows the times in a
 // closed loop together with those at each fixed rate.
 func Responses(out io.Writer, r *result.Run) error {
-	groups, variants := largest(inVerdictsMode(r))
+	groups, variants := largest(r)
 	w := format.Columns(out)
 	doubtful, saturated := false, false
 	for _, g := range groups {
@@ -42,21 +42,6 @@ func Responses(out io.Writer, r *result.Run) error {
 		fmt.Fprintf(w, "\n* Unreliable: all samples were affected by external load. The times include stalls of\n  the machine.\n")
 	}
 	return w.Flush()
-}
-
-// inVerdictsMode returns only the headline mode of r, if that has response times.
-func inVerdictsMode(r *result.Run) *result.Run {
-	part := *r
-	part.Rows = nil
-	for _, row := range r.Headline() {
-		if len(row.Responses) > 0 {
-			part.Rows = append(part.Rows, *row)
-		}
-	}
-	if part.Rows == nil {
-		return r
-	}
-	return &part
 }
 
 // responseTimes writes the quantiles that there were enough requests for.

@@ -99,6 +99,7 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 	} else {
 		fmt.Fprint(inv.Out, plan.skippedUsers(r))
 	}
+	timed := verdictsResponses(r)
 	card, width := verdict.Decide(r), render.Width(inv.Out, format.PageWidth)
 	if !out.json && out.costs == nil {
 		if _, err := io.WriteString(inv.Out, conclusion(card, r, answer, out.details, width)); err != nil {
@@ -124,9 +125,11 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 		fmt.Fprint(inv.Out, checkNotes(r))
 	case len(r.Rows) == 0:
 	case out.details || plan.workloads.Paced:
-		err = render.Run(inv.Out, r)
+		if err = render.Run(inv.Out, r); err == nil && timed != nil && timed.Rows[0].Mode() != r.Measured()[0].Mode() {
+			err = render.Responses(inv.Out, timed) // render.Run has those of the first mode
+		}
 	default:
-		err = render.Responses(inv.Out, r)
+		err = render.Responses(inv.Out, cmp.Or(timed, r))
 	}
 	for _, stage := range result.StoreStages() {
 		if err == nil && stage.Responses && (out.details || plan.workloads.Rates != nil) {
@@ -143,6 +146,21 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 		_, err = io.WriteString(inv.Out, matrices(r))
 	}
 	return err
+}
+
+// verdictsResponses returns the cases of the headline mode that have response times, or nil if there are none.
+func verdictsResponses(r *result.Run) *result.Run {
+	part := *r
+	part.Rows = nil
+	for _, row := range r.Headline() {
+		if len(row.Responses) > 0 {
+			part.Rows = append(part.Rows, *row)
+		}
+	}
+	if part.Rows == nil {
+		return nil
+	}
+	return &part
 }
 
 // conclusion returns the verdict. The matrix of speed-ups follows if the user has named cases that the short table does
