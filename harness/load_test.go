@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/HdrHistogram/hdrhistogram-go"
+
 	"xidlab/harness/result"
 )
 
@@ -35,6 +37,13 @@ func TestBusySamplesAreStored(t *testing.T) {
 		if slices.ContainsFunc(samples, func(s result.Slice) bool { return s.Busy != busy }) {
 			t.Errorf("busy is %v, but the samples are %+v", busy, samples)
 		}
+	}
+}
+
+func TestAResponseSampleKeepsOneHistogram(t *testing.T) {
+	all := []*hdrhistogram.Histogram{newResponses(), newResponses()}
+	if kept := new(cell).respond(1, &sliceResult{responses: all}); &kept.responses[0] == &all[0] {
+		t.Error("the sample keeps the histograms of all workers alive")
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"xidlab/internal/format"
 	"xidlab/internal/oltp"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"
@@ -39,10 +40,14 @@ func (d *drawing) scorecard() []*Chart {
 	if len(firstLines(c.panels)) < 2 {
 		return nil
 	}
-	d.caption(c, "Whiskers: 95 % confidence interval, if there are enough samples. "+colourNote)
+	d.caption(c, "Whiskers: 95 % confidence interval, if there are enough samples. "+colourNote(v))
 	c.closing = scorecard.Headline(v)
 	c.caveat(strings.TrimSpace(scorecard.Caption(v) + " " + scorecard.ShortTable(v).Legend))
 	noteFailed(c, failedIn(v))
+	absent := verdict.Only(v.Standings, func(l *verdict.Line) bool { return l.Speedup == nil && !l.Failed })
+	if len(absent) > 0 {
+		c.caveat(format.List(verdict.Names(absent), "and") + " did not run these workloads in full.")
+	}
 	return c.dotted("figure")
 }
 
@@ -50,7 +55,12 @@ func failedIn(v *verdict.Verdict) []string {
 	return verdict.Names(verdict.Only(v.Lines, func(l *verdict.Line) bool { return l.Failed }))
 }
 
-const colourNote = "Only the choice and your designs have a colour."
+func colourNote(v *verdict.Verdict) string {
+	if v.Choice.Outcome == verdict.FewSamples {
+		return "Only the leader and your designs have a colour."
+	}
+	return "Only the choice and your designs have a colour."
+}
 
 func (d *drawing) addBar(c *Chart, s *verdict.Line, pt point) {
 	if !s.Eligible() {

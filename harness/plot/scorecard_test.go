@@ -29,6 +29,11 @@ func TestMainPlotPrintsTheVerdict(t *testing.T) {
 						l.grey, v.Choice)
 				}
 			}
+			for _, l := range v.Standings {
+				if l.Speedup == nil && !strings.Contains(c.caption[0], l.Variant) {
+					t.Errorf("seed %d: the plot omits %s silently", seed, l.Variant)
+				}
+			}
 			failed := slices.ContainsFunc(v.Lines, func(l *verdict.Line) bool { return l.Failed })
 			if drawn++; c.closing != scorecard.Headline(v) ||
 				strings.Contains(c.caption[0], "violation") != failed {
@@ -61,7 +66,8 @@ func TestSlideAndCurveOfADefaultRun(t *testing.T) {
 		}
 	}
 	d := newDrawing(r)
-	if c := only(Charts(r), "scorecard")[0]; !strings.Contains(c.subtitle, "on 2 CPUs when a transaction takes 330 ns") ||
+	if c := only(Charts(r), "scorecard")[0]; !strings.Contains(c.subtitle,
+		"on 2 CPUs when a transaction takes 330 ns") ||
 		!strings.HasPrefix(c.caveats[len(c.caveats)-1], "Choose a: ") {
 		t.Errorf("the slide has the subtitle %q and the caveats %q", c.subtitle, c.caveats)
 	}

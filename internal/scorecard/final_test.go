@@ -96,7 +96,7 @@ func TestFinalReplacesItsSelection(t *testing.T) {
 	if text := flatText(contest(nil, 0, 0), "epoch"); !strings.Contains(text, "choose epoch-tsc.") {
 		t.Errorf("the final decides although it lacks a contender: %s", text)
 	}
-	says(t, flatText(contest(nil, 0, 0), "epoch"), "A ranking needs 7 samples, not 6") // those before the final
+	says(t, flatText(contest(nil, 0, 0), "epoch"), "needs 7 samples, not 6: repeat the run") // those before the final
 }
 
 func TestResumedFinalKeepsItsFinalists(t *testing.T) {

@@ -80,7 +80,8 @@ func gain(v *verdict.Verdict) string {
 			"("+times(store, false)+" in the store)"))
 	work := " with " + duration(float64(verdict.TypicalWork)) + " more work"
 	if v.WorkTies {
-		return text + ", but no clear lead (" + cell(v.WithWork) + ")" + work
+		ties := v.Challenger.Tied && v.Line(v.Baseline).Tied
+		return text + ", " + cmp.Or(when(ties, "and"), "but") + " no clear lead (" + cell(v.WithWork) + ")" + work
 	}
 	return text + when(v.WithWork != nil, ", and "+times(v.WithWork, true)+work)
 }
@@ -162,36 +163,28 @@ func besideReader(v *verdict.Verdict) string {
 	return when(change != "", "That reader changes the throughput by about "+change+".")
 }
 
-// asked returns the response times of any variant at the rates that the user has asked for.
-func asked(v *verdict.Verdict) []verdict.Response {
-	most := func(a, b *verdict.Line) int { return len(a.Responses) - len(b.Responses) }
-	return slices.MaxFunc(v.Lines, most).Responses
-}
-
-// quantile words p50 or p99 of a variant at the rate with that index.
-func quantile(rate int, q float64) func(*verdict.Line) string {
+// quantile words p50 or p99 of a variant at a rate.
+func quantile(rate, q float64) func(*verdict.Line) string {
 	return func(l *verdict.Line) string {
-		if rate >= len(l.Responses) {
-			return Missing
-		} else if s, ok := l.Responses[rate].Quantiles[q]; ok {
+		r, measured := l.Responses[rate]
+		if s, ok := r.Quantiles[q]; ok {
 			return duration(s.Median) + " " + format.PlusMinus(s.Spread())
 		}
-		return cmp.Or(when(l.Responses[rate].Saturated(), "overloaded"), "too noisy")
+		return cmp.Or(when(!measured, Missing), when(r.Saturated(), "overloaded"), "too noisy")
 	}
 }
 
 // responses returns a sentence for each rate that the user has asked for.
 func responses(v *verdict.Verdict) (list []string) {
-	for i, r := range asked(v) {
+	for _, r := range v.Rates {
 		quoted := verdict.Only(v.Lines, func(l *verdict.Line) bool {
-			return i < len(l.Responses) && (l == v.Challenger || l.Variant == v.Baseline)
+			return l.Responses[r.Rate].Case != nil && (l == v.Challenger || l.Variant == v.Baseline)
 		})
-		keptUp := verdict.Only(quoted, func(l *verdict.Line) bool { return !l.Responses[i].Saturated() })
+		keptUp := verdict.Only(quoted, func(l *verdict.Line) bool { return !l.Responses[r.Rate].Saturated() })
 		clause := func(q float64) string {
-			telling := func(l *verdict.Line) bool {
-				return l.Responses[i].Quantiles[q].N > 0 || len(keptUp) < len(quoted)
-			}
-			return cmp.Or(when(slices.ContainsFunc(quoted, telling), perVariant(v, quantile(i, q))), "too noisy")
+			precise := func(l *verdict.Line) bool { return l.Responses[r.Rate].Quantiles[q].N > 0 }
+			telling := len(keptUp) < len(quoted) || slices.ContainsFunc(quoted, precise)
+			return cmp.Or(when(telling, perVariant(v, quantile(r.Rate, q))), "too noisy")
 		}
 		text := "the response time p50 is " + clause(0.5) + "; p99 is " + clause(0.99)
 		text = cmp.Or(when(len(keptUp) == 0, and(verdict.Names(quoted))+" cannot keep up"), text)

@@ -26,8 +26,8 @@ func Warnings(v *verdict.Verdict) []string {
 		when(named != "" && named != v.Baseline && v.Baseline != "",
 			named+" has no figures, so the baseline is "+v.Baseline+"."),
 		when(len(basis) > 0 && !slices.Equal(v.Scope.Settings, basis),
-			"The baseline has not run all workloads of the ranking, so the speed-ups cover only a part; name another "+
-				"one."),
+			"The baseline has not run all workloads of the ranking, so the speed-ups cover only a part; "+
+				"those of the ranking need another baseline."),
 		sentences(NoFinalist(r)...),
 		about(func(l *verdict.Line) bool { return !l.Failed && !r.Partial && v.Scope.Cases != nil && l.Speedup == nil },
 			"There is no speed-up for %s, which did not run these workloads in full."),
@@ -62,7 +62,7 @@ func Warnings(v *verdict.Verdict) []string {
 		rank.Conflicts(r), rank.Conflicts(r.StoreRun()), r.Caveats)
 }
 
-const unreliableMark = "? marks threads that often waited for a CPU."
+const unreliableMark = "? marks threads that often waited for a CPU, or external load."
 
 func unreliable(l *verdict.Line) bool { return l.Speedup != nil && l.Speedup.Unreliable }
 

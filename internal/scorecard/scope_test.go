@@ -22,7 +22,7 @@ func TestAFigureIsNeverQuotedWithoutSamples(t *testing.T) {
 func TestADesignWithoutTheStoreLeavesTheOthersTheirFinal(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 sharded=3 epoch=2")
 	r.Designs = append(r.Designs, result.Design{Variant: "mine", Source: "hash"})
-	r.Rows = rows("short 2 rwmutex=1 sharded=2 epoch=6 mine=4")
+	r.Rows = rows("short 2 rwmutex=1 sharded=2 epoch=6 mine=4; a 2 rwmutex=1 sharded=1 epoch=6 mine=6")
 	r.Work = storeRows("ycsb-a/work=20us 2 rwmutex=1 sharded=1.2 epoch=1.1")
 	says(t, flatText(r), "Choose epoch: |not every variant ran in the store|!1.10× (±0%) with 20 µs") // in 0.7.0
 	r.Facts.StoreFirst = true
@@ -136,9 +136,11 @@ func TestResponseTimes(t *testing.T) {
 		"p99 is 100 µs ±0% with epoch and overloaded with rwmutex.|At 9.00G commits/s, rwmutex and epoch cannot keep "+
 		"up.|"+
 		"p50 p99 check epoch 2.00±0% 2.00M 20 µs ±0% 100 µs ±10% - rwmutex 1.00 1.00M 20 µs ±0% too noisy -|"+
-		"p50, p99: ycsb-a at 50.0k/s from 2 clients, 1 commit per request; unpinned, gc ballast.|!7 µs")
+		"p50, p99: ycsb-a at 50.0k commits/s from 2 clients, in requests of 1; unpinned, gc ballast.|!7 µs")
 	epoch.Responses[1].Slices = []result.Slice{{Ops: 1e6, Seconds: 1, Busy: true}}
 	says(t, flatText(r), "2.00M too noisy too noisy")
+	base.Responses = base.Responses[2:]
+	says(t, flatText(r), "rwmutex 1.00 1.00M - - -|At 50.0k commits/s, the response time p50 is too noisy;")
 
 	r = defaultRun("mix 2 rwmutex=1 epoch=2")
 	r.Rows, r.Clients = rows("a 2 rwmutex=1 epoch=2"), storeRows("ycsb-a 64 rwmutex=1 epoch=2")

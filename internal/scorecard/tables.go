@@ -87,13 +87,12 @@ func ShortTable(v *verdict.Verdict) *Table {
 		}
 		return format.Scaled(l.Rate)
 	})
-	if rates := asked(v); len(rates) > 0 {
-		t.add("p50", quantile(0, 0.5))
-		t.add("p99", quantile(0, 0.99))
-		r := rates[0]
-		t.Caption += fmt.Sprintf(" p50, p99: %s at %s/s from %s, %s per request; %s.", workloadOf(v)(r.Case),
-			format.Scaled(r.Rate), format.Plural(r.Case.Threads, "client"), format.Plural(int(r.Ops()+0.5), unit(r)),
-			r.Case.Mode())
+	if len(v.Rates) > 0 {
+		r := v.Rates[0]
+		t.add("p50", quantile(r.Rate, 0.5))
+		t.add("p99", quantile(r.Rate, 0.99))
+		t.Caption += fmt.Sprintf(" p50, p99: %s at %s %ss/s from %s, in requests of %.0f; %s.", workloadOf(v)(r.Case),
+			format.Scaled(r.Rate), unit(r), format.Plural(r.Case.Threads, "client"), r.Ops(), r.Case.Mode())
 	}
 	t.addStatus("check", func(l *verdict.Line) verdict.Status {
 		if !l.Failed && !l.Eligible() {
@@ -110,7 +109,8 @@ func Caption(v *verdict.Verdict) string {
 	if len(s.Cases) == 0 {
 		return ""
 	}
-	text := "Throughput " + where(v, s) + "; " + s.Cases[0].Mode() + "; " + format.Plural(s.CPUs, "CPU") + "."
+	text := "Throughput " + where(v, s) + "; " + s.Cases[0].Mode() +
+		when(v.Gain == nil, "; "+format.Plural(s.CPUs, "CPU")) + "." // or else the gain has them
 	if v.OnStage(s) {
 		text = "In-memory " + strings.Join(distinct(s.Cases, workloadOf(v)), ", ") + "; " + Threads(s, "worker") + "."
 	}

@@ -102,20 +102,15 @@ func (d *decider) candidates(lines []*Line) (candidates []*Line, basis []Setting
 	if !slices.Contains(d.shared(candidates), Store) {
 		prefer(d.ranNamed) // the user's workloads count, even if another variant cannot run them
 	}
-	return candidates, d.basis(candidates)
+	if basis = d.shared(candidates); d.byStore(basis) {
+		basis = []Setting{Store}
+	}
+	return candidates, basis
 }
 
 // shared returns the settings that all the lines have.
 func (d *decider) shared(lines []*Line) []Setting {
 	return Only(Settings, func(s Setting) bool { return first(lines, func(l *Line) bool { return !l.has(s) }) == nil })
-}
-
-// basis returns those by which the lines are compared.
-func (d *decider) basis(lines []*Line) []Setting {
-	if d.byStore(d.shared(lines)) {
-		return []Setting{Store}
-	}
-	return d.shared(lines)
 }
 
 // ranNamed reports whether l has a figure in each setting in which the user has named a workload.

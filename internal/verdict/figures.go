@@ -102,11 +102,15 @@ func (s Scope) Most(key string) (most float64) {
 	return most
 }
 
-// deciding returns the settings of the choice. If there is none, or if the baseline has not run them, it returns
-// the baseline's setting that is closest to a database. It prefers one that another variant has too.
+// preferences returns the settings of the choice, and then each single one, the closest to a database first.
+func (d *decider) preferences() [][]Setting {
+	return [][]Setting{d.Choice.Basis, {Store}, {Sessions}, {Trace}, {Alone}}
+}
+
+// deciding returns the first of those that the baseline has. It prefers one that another variant has too.
 func (d *decider) deciding() []Setting {
 	for _, least := range []int{2, 1} {
-		for _, settings := range [][]Setting{d.Choice.Basis, {Store}, {Sessions}, {Trace}, {Alone}} {
+		for _, settings := range d.preferences() {
 			has := func(l *Line) bool { return l.has(settings...) }
 			if has(d.Line(d.Baseline)) && len(Only(d.Lines, has)) >= least {
 				return settings
@@ -166,10 +170,12 @@ func recentred(s stats.Summary, median float64) stats.Summary {
 // quote computes the figures of the sentences. Each is the median of the ratios of paired samples.
 func (d *decider) quote() {
 	against := func(l, other *Line) *Figure {
-		if l == nil || other == nil || l == other {
-			return nil
+		for _, settings := range d.preferences() {
+			if f := d.over(l, other, settings...); f != nil && l != other {
+				return f
+			}
 		}
-		return d.over(l, other, d.basis([]*Line{l, other})...)
+		return nil
 	}
 	own := first(d.Lines, func(l *Line) bool { return l.Users && l.hasFigure() })
 	if own != nil && d.facts.Baseline == "" && own.Variant != d.Baseline {

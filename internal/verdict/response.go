@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"slices"
 
 	"xidlab/harness/result"
@@ -39,10 +40,17 @@ func (d *decider) readResponses() {
 		}
 		for _, row := range Only(rows, own) {
 			if row.FullName() == rows[0].FullName() && row.Threads == rows[0].Threads {
-				l.Responses = d.responses(row)
+				l.Responses = map[float64]Response{}
+				for _, r := range d.responses(row) {
+					l.Responses[r.Rate] = r
+					if !slices.ContainsFunc(d.Rates, func(have Response) bool { return have.Rate == r.Rate }) {
+						d.Rates = append(d.Rates, r)
+					}
+				}
 			}
 		}
 	}
+	slices.SortFunc(d.Rates, func(a, b Response) int { return cmp.Compare(a.Rate, b.Rate) })
 }
 
 // responses leaves out the closed loop. A quantile gets the interval of its median in the samples. That interval grows

@@ -22,6 +22,7 @@ type Verdict struct {
 	Columns map[Setting]Scope // of each Line.Columns
 	Named   []*result.Row     // the cases that the user has named
 	OwnMix  bool              // those in the store replace its default workloads
+	Rates   []Response        // that of any variant at each rate that the user has asked for, ascending
 	Reader  *result.Row       // the case with the longest reader
 
 	Choice     result.Choice   // the recommendation; the baseline has no part in it
@@ -61,10 +62,10 @@ type Line struct {
 	Speedup   *Figure // over the baseline
 	Rate      float64 // that of the baseline times Speedup, since the variants are measured at different times
 	Columns   map[Setting]*Figure
-	Client    *Response   // on the store, at the lowest rate
-	Responses []Response  // at each rate that the user has asked for
-	Held      *result.Row // its case of Verdict.Reader
-	Slowed    *Figure     // its throughput there over that without the reader
+	Client    *Response            // on the store, at the lowest rate
+	Responses map[float64]Response // by the rates that the user has asked for
+	Held      *result.Row          // its case of Verdict.Reader
+	Slowed    *Figure              // its throughput there over that without the reader
 
 	Wins, Tied bool // it is recommended or leads; it has not lost to the fastest
 	Marked     bool // it gets a colour, as the choice or as a design of the user's

@@ -1,8 +1,11 @@
 package command
 
 import (
+	"context"
 	"encoding/csv"
 	"fmt"
+	"io"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -11,6 +14,7 @@ import (
 	"time"
 
 	"xidlab/cli/internal/sheet"
+	"xidlab/harness"
 	"xidlab/harness/evidence"
 	"xidlab/harness/report"
 	"xidlab/harness/report/sample"
@@ -45,7 +49,7 @@ func TestAllOutputsNameOneChoice(t *testing.T) {
 	for seed := range uint64(testsize.Pick(40, 1000)) {
 		r := scorecardtest.Random(seed, verdict.Finalists)
 		v := verdict.Decide(r)
-		r.Choices = v.Choices
+		r.Choices, r.Facts.Baseline = v.Choices, v.Lines[int(seed)%len(v.Lines)].Variant
 		page, err := report.New([]report.File{{Run: r}}, report.Options{})
 		if err != nil {
 			t.Fatal(err)
@@ -98,7 +102,7 @@ func saveCheck(t *testing.T, dir string, r *result.Run, after time.Duration, vio
 //ci:skip race,fallbacks -- It mostly draws.
 func TestASavedCheckExcludesInEveryOutput(t *testing.T) {
 	dir, out := t.TempDir(), t.TempDir()
-	args := brief(dir, "-workload", "txn", "-variant", "rwmutex,sharded,epoch", "-slices", "6")
+	args := brief(dir, "-workload", "txn,autocommit", "-variant", "rwmutex,sharded,epoch", "-slices", "6")
 	excluded := func(file string, want bool) {
 		t.Helper()
 		said, _ := succeed(t, "report", "-o", filepath.Join(out, "r.md"), file)
@@ -119,6 +123,9 @@ func TestASavedCheckExcludesInEveryOutput(t *testing.T) {
 
 	said, _ := succeed(t, args...)
 	contains(t, said, "epoch violates")
+	if _, matrix, _ := strings.Cut(said, "1 THREAD"); matrix == "" || strings.Contains(matrix, "epoch") {
+		t.Errorf("want a matrix without epoch:\n%s", said)
+	}
 	after, err := result.Newest(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -132,4 +139,43 @@ func TestASavedCheckExcludesInEveryOutput(t *testing.T) {
 	excluded(alone, true)
 	saveCheck(t, dir, r, time.Hour, "")
 	excluded(after, false)
+}
+
+//ci:skip race,fallbacks -- It mostly fills stores.
+func TestAnExcludedVariantIsNoFinalist(t *testing.T) {
+	dir, inv := t.TempDir(), testInvocation(nil, nil)
+	succeed(t, brief(dir, "-workload", "txn", "-variant", "rwmutex")...)
+	saveCheck(t, dir, loadRun(t, resultFile(t, dir)), -time.Hour, "lost commit")
+	var last []string
+	whole := inv.Measure
+	inv.Measure = func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
+		cfg.Threads, cfg.Loads, cfg.Slices, cfg.Rates, last = cfg.Threads[:1], cfg.Loads[:1], 1, nil, nil
+		for _, v := range cfg.Variants {
+			last = append(last, v.Name)
+		}
+		return whole(ctx, cfg, rec)
+	}
+	args := strings.Fields("-slices 0 -workload txn -store -rows 1000 -variant rwmutex,sharded,epoch")
+	if code, out, log := inv.capture(t.Context(), brief(dir, args...)...); fmt.Sprint(last) != "[rwmutex sharded]" {
+		t.Errorf("the final has %v; exit code %d\n%s%s", last, code, out, log)
+	}
+}
+
+func TestTheVerdictWrapsAtTheTerminal(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("COLUMNS", "60")
+	for _, args := range [][]string{
+		brief(dir, "-workload", "txn", "-variant", "rwmutex,epoch"), {"report", "-o", filepath.Join(dir, "r.md"), dir},
+	} {
+		f, err := os.Create(filepath.Join(t.TempDir(), "out"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		code := testInvocation(f, io.Discard, args...).execute(t.Context())
+		text, _, _ := strings.Cut(testfile.Read(t, f.Name()), dir) // a path cannot wrap
+		wide := func(line string) bool { return format.Width(line) > 60 }
+		if err := f.Close(); err != nil || code != 0 || slices.ContainsFunc(strings.Split(text, "\n"), wide) {
+			t.Errorf("%v: exit code %d, %v\n%s", args, code, err, text)
+		}
+	}
 }

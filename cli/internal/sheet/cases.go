@@ -164,14 +164,17 @@ func standings(v *verdict.Verdict) (list []record) {
 		scope += "; " + scorecard.Conditions(v.Gain)
 	}
 	for _, l := range v.Standings {
+		c := record{stage: "verdict", variant: l.Variant}
+		c.noteIf(l.Wins && v.Choice.Outcome != verdict.AllTie && v.Choice.Outcome != verdict.FewSamples, "the choice")
+		c.noteIf(l.Wins && v.Choice.Outcome == verdict.FewSamples, "leads")
+		c.noteIf(v.Choice.At != "", "at "+v.Choice.At)
+		c.noteIf(!l.Eligible(), string(l.Health()))
 		if f := l.Speedup; f != nil {
-			c := record{stage: "verdict", variant: l.Variant, baseline: f.Over, ratio: f.Summary}
-			c.noteIf(l.Wins && v.Choice.Outcome != verdict.AllTie && v.Choice.Outcome != verdict.FewSamples,
-				"the choice")
-			c.noteIf(v.Choice.At != "", "at "+v.Choice.At)
-			c.noteIf(!l.Eligible(), string(l.Health()))
+			c.baseline, c.ratio = f.Over, f.Summary
 			c.noteIf(f.Unreliable, "unreliable")
 			c.notes = append(c.notes, scope)
+		}
+		if l.Speedup != nil || l.Wins { // the choice may share no workload with the baseline
 			list = append(list, c)
 		}
 	}

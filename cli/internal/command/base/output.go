@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"xidlab/cli/internal/render"
 	"xidlab/harness/atomicfile"
 )
 
@@ -23,6 +24,14 @@ func (o *Output) Write(p []byte) (n int, err error) {
 		n, o.Err = o.W.Write(p)
 	}
 	return n, o.Err
+}
+
+// Width returns the number of columns for the text of the results; see [render.Width].
+func (inv *Invocation) Width(otherwise int) int {
+	if out, ok := inv.Out.(*Output); ok {
+		return render.Width(out.W, otherwise)
+	}
+	return otherwise
 }
 
 // Note writes each note to the log.

@@ -21,6 +21,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 // plotFlags are the flags of xbench plot.
@@ -82,6 +83,9 @@ EXIT CODES
 		}
 		for _, r := range runs {
 			inv.Note(scorecard.NoFinalist(r)...)
+			if failed := slices.Compact(slices.Sorted(slices.Values(verdict.Failed(r)))); len(failed) > 0 {
+				inv.Note("not recommended for a violation of the contract: " + format.Line(format.List(failed, "and")))
+			}
 		}
 		switch ext := f.extension(); {
 		case f.out == "" && f.selects():

@@ -15,7 +15,6 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/render"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -86,7 +85,7 @@ EXIT CODES
 			return exit.EnvironmentError(err)
 		}
 		var said []string
-		width := render.Width(inv.Out, math.MaxInt) // a pipe gets each paragraph on one line
+		width := inv.Width(math.MaxInt) // a pipe gets each paragraph on one line
 		say := func(text string) { fmt.Fprint(inv.Out, format.Within(width, "", 2, text)) }
 		for _, a := range slices.Concat(r.Answer, r.Caveats) {
 			said = append(said, a.Plain())

@@ -99,10 +99,11 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 	} else {
 		fmt.Fprint(inv.Out, plan.skippedUsers(r))
 	}
-	timed := verdictsResponses(r)
-	card, width := verdict.Decide(r), render.Width(inv.Out, format.PageWidth)
+	sound := r.Without(verdict.Failed(r)) // no table may mark another variant as the fastest
+	timed := verdictsResponses(sound)
+	card, width := verdict.Decide(r), inv.Width(format.PageWidth)
 	if !out.json && out.costs == nil {
-		if _, err := io.WriteString(inv.Out, conclusion(card, r, answer, out.details, width)); err != nil {
+		if _, err := io.WriteString(inv.Out, conclusion(card, sound, answer, out.details, width)); err != nil {
 			return err
 		}
 	}
@@ -129,11 +130,11 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 			err = render.Responses(inv.Out, timed) // render.Run has those of the first mode
 		}
 	default:
-		err = render.Responses(inv.Out, cmp.Or(timed, r))
+		err = render.Responses(inv.Out, cmp.Or(timed, sound))
 	}
 	for _, stage := range result.StoreStages() {
 		if err == nil && stage.Responses && (out.details || plan.workloads.Rates != nil) {
-			err = render.Responses(inv.Out, stage.Of(r))
+			err = render.Responses(inv.Out, stage.Of(sound))
 		}
 	}
 	if err == nil && out.details {
@@ -143,7 +144,7 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 		err = render.Explanation(inv.Out, r)
 	}
 	if err == nil && out.details && card != nil {
-		_, err = io.WriteString(inv.Out, matrices(r))
+		_, err = io.WriteString(inv.Out, matrices(sound))
 	}
 	return err
 }

@@ -145,6 +145,9 @@ func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 		if stage.Name != storeStage { // the harness divides that one among its lists
 			cfg.Into = func(st *result.Stages) *[]result.Row { return stage.Lists(st)[0] }
 		}
+		if stage.Name == workStage || stage.Name == finalStage {
+			s.judge() // an excluded variant must not displace a contender
+		}
 		if stage.Name == finalStage {
 			of = s.planFinal(&cfg, p.sampling()-s.Now().Sub(began))
 		} else if !selecting {

@@ -85,7 +85,6 @@ func (s *stagedRun) planFinal(cfg *harness.Config, left time.Duration) []variant
 
 // finalists also gives cfg enough rounds to rank them.
 func (s *stagedRun) finalists(cfg *harness.Config) []variants.Variant {
-	s.judge()
 	finalists := verdict.Finalists(s.rec.Run())
 	cfg.MinRounds = stats.Need(verdict.Confidence(len(finalists)))
 	out := func(v variants.Variant) bool { return !slices.Contains(finalists, v.Name) }
