@@ -44,8 +44,10 @@ func openExclusions(f File, newer []File) []string {
 	if f.Run == nil {
 		return nil
 	}
+	measured := slices.Concat(f.Run.Variants(), f.Run.StoreRun().Variants())
 	return verdict.Only(f.Run.About().Excluded, func(variant string) bool {
-		return !slices.ContainsFunc(newer, func(n File) bool { return verdicts(n.Evidence)[variant].Text != "" })
+		checked := func(n File) bool { return verdicts(n.Evidence)[variant].Text != "" }
+		return slices.Contains(measured, variant) && !slices.ContainsFunc(newer, checked)
 	})
 }
 

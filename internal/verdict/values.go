@@ -33,8 +33,9 @@ func (d *decider) decideValues() {
 		if part.Rows, part.Store = nil, rows[label]; d.Swept {
 			part.Rows, part.Store = rows[label], nil
 		}
-		v := decide(&part, label)
-		d.Values, d.Choices = append(d.Values, v), append(d.Choices, v.Choices...)
+		if v := decide(&part, label); v != nil {
+			d.Values, d.Choices = append(d.Values, v), append(d.Choices, v.Choices...)
+		}
 	}
 }
 
