@@ -84,7 +84,7 @@ func otherClass(v *verdict.Verdict) string {
 	case best == nil:
 		return v.Leader.Variant + " needs xids in the rows."
 	}
-	return "If your rows have no xids, choose " + v.OtherClass.Variant + "."
+	return "For rows without xids, choose " + v.OtherClass.Variant + "."
 }
 
 // usersDesign compares the choice with the user's first design, unless the headline has done so.
@@ -159,7 +159,8 @@ func worstCase(v *verdict.Verdict) (text string) {
 		workload, threads := name(f)
 		usual := len(v.Named) == 0 && f.Cases[0].Threads == v.Scope.CPUs // the headline has that number
 		text = sentences(text, fmt.Sprintf("On %s%s, %s has %s %s %s.", workload, when(!usual, " with "+threads), f.Of,
-			times(f, f.Unreliable), cmp.Or(when(v.Worst != nil, "that of"), "the throughput of"), f.Over))
+			times(f, false)+when(f.Unreliable, " (unreliable)"),
+			cmp.Or(when(v.Worst != nil, "that of"), "the throughput of"), f.Over))
 	}
 	return text
 }

@@ -184,7 +184,8 @@ func TestNoVerdictWithoutSamples(t *testing.T) {
 	says(t, answer(r), "No recommendation: nothing was measured.|epoch violates")
 }
 
-// The run has the twelve built-in variants, an imprecise tie, no clear lead with work, and one warning.
+// The run has the twelve built-in variants, an imprecise tie, no clear lead with work, an unreliable
+// microbenchmark and one warning.
 func TestDefaultOutputIsShort(t *testing.T) {
 	const finalists = " 2 rwmutex=1 epoch=2.05 osic=1.6,2.1,2.1 hekaton=2.1 pipeline=1.9,2.1"
 	const others = " sharded=1 epoch-tsc=2 epoch-recycle=2 epoch-ordered=2 procarray=1 readview=1 commitcache=1"
@@ -194,6 +195,9 @@ func TestDefaultOutputIsShort(t *testing.T) {
 	r := defaultRun(store(finalists + others))
 	r.Rows, r.Final = rows("log 2 rwmutex=1 epoch=1 hekaton=2"), storeRows(store(finalists))
 	r.Work = storeRows("ycsb-a/work=0" + finalists + "; ycsb-a/work=20us 2 rwmutex=1 epoch=1,1.2")
+	for i := range r.Rows[0].Slices {
+		r.Rows[0].Slices[i].Contamination.CoRun = 0.4 // the baseline's threads park
+	}
 	r.Caveats = []string{"Pinning slows rwmutex (1.6× on read-mostly); compare with -pinned=false -gc=ballast."}
 	r.Designs = append(result.Designs{{Variant: "osic", SessionsOnly: true, Models: "OSIC"}}, r.Designs...)
 	r.Designs[slices.IndexFunc(r.Designs, func(d result.Design) bool { return d.Variant == "pipeline" })].Facts.Lacks =
@@ -206,7 +210,7 @@ func TestDefaultOutputIsShort(t *testing.T) {
 	const paths = 6 // words in the last three lines of xbench run
 	text := Text(verdict.Decide(r), false, 100)
 	says(t, strings.Join(strings.Fields(text), " "),
-		"no clear lead|too imprecise|have no xids|On log, epoch has 0.50× that of hekaton|256 workers")
+		"no clear lead|too imprecise|rows without xids|On log, epoch has 0.50× (unreliable) that of hekaton|256 workers")
 	if n := len(strings.Fields(text)) + paths; n > 160 {
 		t.Errorf("%d words:\n%s", n, text)
 	}

@@ -47,7 +47,7 @@ func TestUsersClassComesFirst(t *testing.T) {
 		"stamps=1 pipeline=2":           "Choose pipeline" + opening + "|!needs xids",
 		"stamps=1 pipeline=2 hekaton=3": "hekaton has 1.50× the throughput of pipeline, but needs xids",
 		"stamps=1 epoch=3":              "Choose stamps if your rows|(no other such design|add pipeline|epoch has 3.00×",
-		"rwmutex=1 pipeline=2 epoch=4":  "Choose epoch: |If your rows have no xids, choose pipeline.",
+		"rwmutex=1 pipeline=2 epoch=4":  "Choose epoch: |For rows without xids, choose pipeline.",
 		"rwmutex=1 pipeline=4 epoch=2":  "Choose pipeline: it has 4.00×|!xids",
 		"rwmutex=1 epoch=2":             "Choose epoch: |!xids",
 	} {
