@@ -39,15 +39,17 @@ func openViolations(f File, newer []File) []verdict.Violation {
 	})
 }
 
-// openExclusions returns the variants that a run has excluded for another file, and that no newer file has checked.
+// openExclusions returns the variants that a run has excluded for another file, and that no newer file has passed.
 func openExclusions(f File, newer []File) []string {
 	if f.Run == nil {
 		return nil
 	}
 	measured := slices.Concat(f.Run.Variants(), f.Run.StoreRun().Variants())
 	return verdict.Only(f.Run.About().Excluded, func(variant string) bool {
-		checked := func(n File) bool { return verdicts(n.Evidence)[variant].Text != "" }
-		return slices.Contains(measured, variant) && !slices.ContainsFunc(newer, checked)
+		passes := func(n File) bool {
+			return verdicts(n.Evidence)[variant].Mark == Good || narrow(n.Evidence) && passedSome(n.Evidence, variant)
+		}
+		return slices.Contains(measured, variant) && !slices.ContainsFunc(newer, passes)
 	})
 }
 

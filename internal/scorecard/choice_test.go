@@ -22,8 +22,8 @@ func TestMutants(t *testing.T) {
 		if p := mutationtest.Mutate(t, dir, edits); len(p.Mutants) == 0 {
 			t.Errorf("%s has no mutants", edits)
 		} else if *runMutants {
-			p.Kill(t, "Test([^MN].*|No[^i].*|Ne.*)",
-				"-test.failfast") // neither this test nor the slow TestNoisyContests
+			// This selects neither this test nor the slow TestNoisyContests.
+			p.Kill(t, "Test([^MN].*|No[^i].*|Ne.*)", "-test.failfast")
 		}
 	}
 }
@@ -174,7 +174,8 @@ func TestTheUsersMixReplacesTheStoreStage(t *testing.T) {
 
 func TestTheWorstCaseCoversTheTable(t *testing.T) {
 	for trace, want := range map[string]string{
-		"1":   "At worst in the store, epoch has 0.98× the throughput of sharded (mix, 256 workers).",
+		"1": "At worst in the store, epoch has 0.98× the throughput of sharded (mix, 256 workers). " +
+			"On log, epoch has 0.50× that of sharded.",
 		"0.5": "(mix, 256 workers). On log, epoch has 0.25× that of sharded.",
 		"2":   "0.98× the throughput of sharded (mix, 256 workers).|!On log",
 	} {
@@ -192,6 +193,9 @@ func TestRatiosFollowTheTable(t *testing.T) {
 		r := namedRun(text)
 		for _, r.Scorecard = range []bool{false, true} {
 			says(t, answer(r), "Choose epoch or sharded: epoch has 4.00×|!2.00×")
+			if !strings.Contains(text, ";") { // one case has no worst one
+				says(t, answer(r), "!1.00×")
+			}
 		}
 	}
 	// A ratio in a sentence is that of the paired samples.

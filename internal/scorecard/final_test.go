@@ -130,7 +130,8 @@ func TestNoisyContests(t *testing.T) {
 		if slices.Equal(v.Choice.Chosen, []string{"epoch"}) {
 			chosen++
 		}
-		if f := v.Line("epoch").Speedup; f.Lo <= 1.94 && 1.94 <= f.Hi {
+		r.Facts = &result.RunFacts{Baseline: "hekaton"}
+		if f := verdict.Decide(r).Line("epoch").Speedup; f.Lo <= 0.97 && 0.97 <= f.Hi {
 			covered++
 		}
 		if verdict.Decide(contest(speeds{"hekaton": 2.3}, noise, seed)).Leader.Variant == "hekaton" {

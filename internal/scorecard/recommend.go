@@ -41,7 +41,8 @@ func reliability(v *verdict.Verdict) string {
 func precision(v *verdict.Verdict) string {
 	switch tied := those(v, func(l *verdict.Line) bool { return l.Tied && !l.Folded }); {
 	case v.Choice.Outcome == verdict.FewSamples: // named workloads take as many samples as fit, also with -quick
-		remedy := cmp.Or(when(len(v.Run.Final) > 0, "repeat the run, as its final lacks a contender"),
+		ignored := len(v.Run.Final) > 0 && !v.Leader.InFinal()
+		remedy := cmp.Or(when(ignored, "repeat the run, as its final lacks a contender or a case"),
 			when(len(v.Named) > 0, "allow a longer -duration"), "leave out -quick")
 		return fmt.Sprintf("A ranking needs %d samples, not %d: %s, or give -slices %[1]d.", v.Choice.Needed,
 			v.Choice.Rounds, remedy)

@@ -35,8 +35,10 @@ func (d *decider) readResponses() {
 	}
 	for _, l := range d.Lines {
 		own := func(row *result.Row) bool { return row.Variant == l.Variant }
-		if i := slices.IndexFunc(clients, own); i >= 0 && len(d.responses(clients[i])) > 0 {
-			l.Client = &d.responses(clients[i])[0]
+		for _, row := range Only(clients, own) {
+			if list := d.responses(row); len(list) > 0 {
+				l.Client = &list[0]
+			}
 		}
 		for _, row := range Only(rows, own) {
 			if row.FullName() == rows[0].FullName() && row.Threads == rows[0].Threads {

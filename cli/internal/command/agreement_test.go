@@ -179,3 +179,29 @@ func TestTheVerdictWrapsAtTheTerminal(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyItsOwnCheckClearsAnExclusion(t *testing.T) {
+	dir, page := t.TempDir(), filepath.Join(t.TempDir(), "r.md")
+	succeed(t, brief(dir, "-workload", "txn", "-variant", "rwmutex,epoch")...)
+	file := resultFile(t, dir)
+	r, files := loadRun(t, file), sample.Evidence()
+	failed := files[slices.IndexFunc(files, func(f *evidence.File) bool { return f.Kind == evidence.KindIsolation })]
+	failed.Started, failed.Env = r.Started.Add(-time.Hour), r.Env
+	failed.Isolation.Subjects = failed.Isolation.Subjects[:1]
+	failed.Isolation.Subjects[0].Subject, failed.Isolation.Subjects[0].Violation = "epoch", "G1c"
+	if _, err := failed.Write(dir); err != nil {
+		t.Fatal(err)
+	}
+	passed := saveCheck(t, dir, r, time.Hour, "")
+	said, _ := succeed(t, "report", "-o", page, file, passed)
+	contains(t, said, "epoch violates")
+
+	vacuous, err := report.Load(passed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	vacuous.Evidence.Check.Subjects[0].Idle = true
+	if got := report.Excluded([]report.File{vacuous, {Run: verdict.Excluding(r, []string{"epoch"})}}); len(got) != 1 {
+		t.Errorf("after a vacuous check, %v are excluded", got)
+	}
+}

@@ -112,10 +112,8 @@ func reportFiles(inv *base.Invocation, paths []string) (files []report.File, err
 			found, err = report.Folder(path)
 		} else {
 			var f report.File
-			if f, err = report.Load(path); f.Run != nil {
-				f.Run = inv.Judged(f.Run, path)
-			}
-			found = []report.File{f}
+			f, err = report.Load(path)
+			found = withExclusions(inv, f)
 		}
 		if err != nil {
 			return nil, err
@@ -128,4 +126,21 @@ func reportFiles(inv *base.Invocation, paths []string) (files []report.File, err
 		}
 	}
 	return files, nil
+}
+
+// withExclusions adds the files beside a run that exclude any of its variants. The report needs them to tell which
+// newer check can clear that variant.
+func withExclusions(inv *base.Invocation, f report.File) []report.File {
+	if f.Run == nil {
+		return []report.File{f}
+	}
+	f.Run = inv.Judged(f.Run, f.Path)
+	files := []report.File{f}
+	for _, saved := range inv.SavedEvidence(f.Path) {
+		excluded := func(variant string) bool { return slices.Contains(f.Run.About().Excluded, variant) }
+		if slices.ContainsFunc(report.Excluded([]report.File{saved}), excluded) {
+			files = append(files, saved)
+		}
+	}
+	return files
 }

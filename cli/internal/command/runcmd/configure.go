@@ -67,7 +67,8 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if cfg.Rates != nil && cfg.Paced {
 		return nil, exit.UsageError(errors.New("-rate and -pace both set the request rate: leave one of them out"))
 	}
-	if cfg.Rates != nil && (f.workload != "" || f.trace != "" || !f.store) && !f.costs {
+	current := len(begun.Rows) == 0 || begun.About().MarksLoad // a run up to 0.7.0 lacks that fact, and gains no cases
+	if cfg.Rates != nil && (f.workload != "" || f.trace != "" || !f.store) && !f.costs && current {
 		cfg.ResponseSamples = responseSamples // otherwise the store has the response times of the verdict
 	}
 	variant := inv.WithBaseline(f.variant, f.baseline)

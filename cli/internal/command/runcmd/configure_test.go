@@ -374,6 +374,18 @@ func TestRunFactsByFlags(t *testing.T) {
 	}
 }
 
+func TestAnOlderRunWithRatesGainsNoMode(t *testing.T) {
+	f, fs := newRunFlags(io.Discard)
+	if err := fs.Parse(strings.Fields("-quick -workload txn -rate 1k")); err != nil {
+		t.Fatal(err)
+	}
+	for begun, want := range map[*result.Run]int{new(result.Run): 2, {Rows: []result.Row{{Threads: 2}}}: 1} {
+		if modes := planAfter(t, machineOf(2, 1), f, begun).workloads.Modes; len(modes) != want {
+			t.Errorf("after %d rows, the modes are %v", len(begun.Rows), modes)
+		}
+	}
+}
+
 func TestADesignWithoutGuardsLeavesTheFinal(t *testing.T) {
 	mine := variants.Variant{Name: "mine", New: func() core.Manager { return struct{ core.Manager }{rwmutex.New()} }}
 	older := &result.Run{Rows: []result.Row{{Threads: 2}}, Stages: result.Stages{RanksByStore: true}}
