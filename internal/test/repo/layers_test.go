@@ -37,6 +37,10 @@ import (
 //
 // internal/calllog: every check tells the failure of an engine behind an adapter in that engine's calls.
 //
+// internal/oltp/cpuwork: the simulator's build charges the time to a simulated core.
+//
+// internal/scaling: the terminal, the plot and the report give the same answer for a prediction.
+//
 // internal/catalog: the starvation check and the stall check call the same operations.
 //
 // cli/internal/workloads: every command takes its workloads from this catalogue, and render lists it.
@@ -75,12 +79,14 @@ internal/sync/atomic       : internal/sched
 internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
-internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format internal/parameter
+internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format internal/oltp/cpuwork internal/parameter
+internal/oltp/cpuwork      : internal/machine/live
 internal/oltp/internal/*   : core
 internal/tabulate          : harness/evidence internal/format
+internal/scaling           : harness/evidence internal/format
 internal/rank              : harness/pin harness/result harness/stats internal/format
 internal/verdict           : harness/result harness/stats internal/format internal/oltp internal/rank internal/parameter
-internal/scorecard         : harness/result harness/summary internal/format internal/oltp internal/rank internal/verdict
+internal/scorecard         : harness/result harness/summary internal/format internal/oltp internal/parameter internal/rank internal/verdict
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
@@ -123,8 +129,9 @@ harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
 harness/result             : core harness/* internal/cgroup internal/format internal/textfile
 harness/summary            : harness/* internal/format internal/rank
-harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/parameter
-harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/tabulate
+harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/parameter internal/scaling
+harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/tabulate internal/scaling
+harness/workload           : core harness/* internal/format internal/oltp/cpuwork internal/parameter
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
 harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/badger/internal/managed : variants/pipeline
@@ -140,7 +147,7 @@ cli/internal/endure        : core harness/pin harness/result internal/lifecycle
 cli/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard internal/verdict
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
-cli/internal/render        : cli/internal/workloads core/coretest internal/calllog harness harness/* internal/format internal/oltp internal/parameter
+cli/internal/render        : cli/internal/workloads core/coretest internal/calllog harness harness/* internal/format internal/oltp internal/parameter internal/scaling
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool internal/parameter harness/gate/workloads sim/*
@@ -214,6 +221,9 @@ func TestGateBuildsInOldCommits(t *testing.T) {
 		for _, imp := range pkg.Imports {
 			local, isLocal := strings.CutPrefix(imp, "xidlab/")
 			top, _, _ := strings.Cut(local, "/")
+			if strings.Contains(same, strconv.Quote(path.Dir(local))) {
+				top = path.Dir(local)
+			}
 			switch {
 			case !isLocal || slices.Contains(released, local) || slices.Contains(reached, local):
 			case strings.Contains(same, strconv.Quote(local)) || strings.Contains(same, strconv.Quote(top)):
