@@ -30,6 +30,9 @@ const maxTries = 5
 // retainedMetric is the live memory that a unit of work left behind.
 const retainedMetric = "retained-B/op"
 
+// cpuMetric is the CPU time of the whole process for a unit of work on the store.
+const cpuMetric = "cpu-ns/op"
+
 // retainedEvery: beside a ballast, only one slice in so many measures live memory.
 // That takes forced collections, which relieve the slice of the GC's cost.
 const retainedEvery = 16

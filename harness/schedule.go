@@ -239,8 +239,15 @@ func (s *schedule) window(t *task, k kind) time.Duration {
 	if l, ok := t.group[0].load.(interface{ Work() time.Duration }); ok && t.crowded {
 		window = max(window, 4*l.Work()*time.Duration(t.group[0].row.Threads)/time.Duration(len(s.cfg.CPUs)))
 	}
+	if long && t.crowded { // likewise for the steps of the store itself
+		further := time.Duration(t.group[0].row.Threads - usualWorkers)
+		window = max(window, further*turnsOfWorker/time.Duration(len(s.cfg.CPUs)))
+	}
 	return window
 }
+
+// A usual window is long enough for usualWorkers on the store. Each further worker gets time for about ten steps.
+const usualWorkers, turnsOfWorker = 256, 500 * time.Microsecond
 
 // ramp goes before the window. It must be long enough for caches and branch
 // predictors, and for workers that wake late.

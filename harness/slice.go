@@ -255,6 +255,10 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 		if !r.steady {
 			out.metrics = append(metrics, workload.Metric{Name: retainedMetric, Value: max(retained, 0)})
 		}
+		if _, store := r.load.(interface{ LongSamples() }); store && process.CPU > 0 && out.units > 0 {
+			perUnit := float64(process.CPU) / float64(out.units)
+			out.metrics = append(out.metrics, workload.Metric{Name: cpuMetric, Value: perUnit})
+		}
 		if r.heapCap != nil {
 			out.metrics = append(out.metrics, workload.Metric{Name: growthMetric, Value: max(growth, 0) / (1 << 20)})
 		}

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// idleFamily is the one mix with a parameter, how many transactions stay open.
+// idleFamily has one parameter, how many transactions stay open.
 const idleFamily = "txn-snapshot/active="
 
 // maxActive bounds the parameter, lest a typing error eat the memory.
@@ -25,10 +25,14 @@ func All() []*Mix {
 
 // Find returns the mixes with the given name from [All], [Operations] and [Stored]. The name
 // selects one mix or a family of mixes, such as "ssi" or "txn-snapshot". "txn-snapshot/active=N"
-// is accepted for any N up to 2^20. For an unknown name, the error suggests the most similar known
+// is accepted for any N up to 2^20. "session-guarded/work=20us/active=N" adds CPU time to each
+// transaction, and N idle ones. For an unknown name, the error suggests the most similar known
 // name. others lists further names that the caller accepts, so that the error can suggest them
 // too.
 func Find(name string, others ...string) ([]*Mix, error) {
+	if strings.HasPrefix(name, guardedFamily+"/") {
+		return findGuarded(name)
+	}
 	if n, ok := strings.CutPrefix(name, idleFamily); ok {
 		active, err := strconv.Atoi(n)
 		if err != nil || active < 0 || active > maxActive {

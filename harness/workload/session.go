@@ -60,7 +60,7 @@ func sessionTxn() *Mix {
 
 func sessionGuarded() *Mix {
 	return &Mix{
-		name:     "session-guarded",
+		name:     guardedFamily,
 		summary:  "guarded transactions through each worker's own session: Begin, Retain, Commit, Release",
 		unit:     "transaction",
 		sessions: true,
@@ -73,8 +73,8 @@ func sessionGuarded() *Mix {
 				s, err := c.session.Retain()
 				w.accepted(err)
 				// Only one snapshot of a step is checked, because a lookup costs as much as a Retain.
-				if i == 0 && err == nil && (!s.Includes(x) || !s.Includes(w.latest(0))) {
-					w.broken("the snapshot of xid %d does not include itself or %d, which committed before it", x, w.latest(0))
+				if i == 0 && err == nil {
+					w.checkGuard(s, x)
 				}
 				w.commit(c, x)
 				w.accepted(c.session.Release())
@@ -82,6 +82,13 @@ func sessionGuarded() *Mix {
 			return sessionBatch
 		},
 		finish: checkIdleHorizon,
+	}
+}
+
+// checkGuard checks the snapshot of x, the session's transaction.
+func (w *mixWorker) checkGuard(s core.Snapshot, x core.Xid) {
+	if !s.Includes(x) || !s.Includes(w.latest(0)) {
+		w.broken("the snapshot of xid %d does not include itself or %d, which committed before it", x, w.latest(0))
 	}
 }
 

@@ -5,6 +5,7 @@ package oltp
 import (
 	"fmt"
 	"maps"
+	"math"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -120,6 +121,14 @@ func (l *Load) Hold() time.Duration { return l.hold }
 
 // Work tells package harness the CPU time that is added to each transaction.
 func (l *Load) Work() time.Duration { return l.work }
+
+// roundsPerOperation spreads the work of a transaction over its operations.
+func (l *Load) roundsPerOperation(perSecond func() float64) int {
+	if l.work == 0 {
+		return 0
+	}
+	return int(math.Round(l.work.Seconds() * perSecond() / float64(l.length)))
+}
 
 // Flush returns how long a writer waits before its commit.
 func (l *Load) Flush() time.Duration { return l.flush }

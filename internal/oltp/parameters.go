@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"xidlab/internal/oltp/cpuwork"
 	"xidlab/internal/parameter"
 )
 
@@ -53,11 +54,11 @@ func (f preset) Parameters() []parameter.Spec {
 			About: "% reads among the operations"},
 		{Key: "aborts", Kind: parameter.Real, Max: 99, About: "% rolled back by the client", Percent: true},
 		{Key: "skew", Kind: parameter.Real, Max: 2, Default: f.skew, About: "Zipf exponent", Note: "; 0 is uniform"},
-		{Key: "workers", Min: 1, Max: 1024, About: "workers", Note: "; each has a connection"},
+		{Key: "workers", Min: 1, Max: 4096, About: "workers", Note: "; each has a connection"},
 		{Key: "readers", Max: 256, About: "long readers"},
 		{Key: "flush", Kind: parameter.Duration, Max: float64(10 * time.Millisecond),
 			About: "wait before a writer commits"},
-		{Key: WorkKey, Kind: parameter.Duration, Max: float64(time.Millisecond),
+		{Key: WorkKey, Kind: parameter.Duration, Max: float64(cpuwork.Most),
 			About: "CPU time added to a transaction", Note: "; it stands for your engine"},
 		{Key: "hold", Kind: parameter.Duration, Max: float64(time.Hour),
 			About: "time for which one reader stays open", Note: "; also the length of a sample"},

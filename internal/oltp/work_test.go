@@ -3,6 +3,8 @@ package oltp
 import (
 	"testing"
 	"time"
+
+	"xidlab/internal/oltp/cpuwork"
 )
 
 // Every operation of a transaction does its share of the work, whatever the time says.
@@ -10,7 +12,7 @@ func TestWorkIsCounted(t *testing.T) {
 	for name, operations := range map[string]int{"ycsb-a/ops=5": 5, "ycsb-c/ops=2": 2, "tpc-b/ops=3": 3} {
 		r, w := attempt(t, name+"/work=3us", 0)
 		r.rounds, w.computed = 1, 3 // a longer run would reach the cycle of compute
-		if w.batch(); w.attempts != 1 || w.computed != compute(3, operations) {
+		if w.batch(); w.attempts != 1 || w.computed != cpuwork.Compute(3, operations) {
 			t.Errorf("%s: %d transactions have computed %d", name, w.attempts, w.computed)
 		}
 	}
@@ -21,26 +23,12 @@ func TestWorkIsSpread(t *testing.T) {
 		l := small(t, name)
 		r, _ := attempt(t, name, 0)
 		if got := l.roundsPerOperation(func() float64 { return 1e9 }); got != want ||
-			r.rounds != l.roundsPerOperation(roundsPerSecond) {
+			r.rounds != l.roundsPerOperation(cpuwork.RoundsPerSecond) {
 			t.Errorf("%s: %d rounds in an operation, want %d; the run has %d", name, got, want, r.rounds)
 		}
 	}
 	if small(t, "ycsb-a").roundsPerOperation(func() float64 { t.Error("it calibrates without work"); return 1 }) != 0 {
 		t.Error("there are rounds without work")
-	}
-}
-
-func TestCalibration(t *testing.T) {
-	for about, clock := range map[string]func(exact time.Duration, trial int) time.Duration{
-		"exact":     func(d time.Duration, _ int) time.Duration { return d },
-		"preempted": func(d time.Duration, n int) time.Duration { return d + time.Duration(n%3/2)*time.Second },
-		"coarse":    func(d time.Duration, _ int) time.Duration { return d.Truncate(time.Millisecond) },
-	} {
-		trial := 0
-		got := calibrate(func(rounds int) time.Duration { trial++; return clock(time.Duration(2*rounds), trial) })
-		if got < 0.49e9 || got > 0.53e9 {
-			t.Errorf("%s: %.3g rounds per second, want 5e8", about, got)
-		}
 	}
 }
 
@@ -57,9 +45,9 @@ func TestWithWork(t *testing.T) {
 func BenchmarkWork(b *testing.B) {
 	const work = 100 * time.Microsecond
 	l, x := All(MinRows)[0].WithWork(work), uint64(1)
-	rounds := l.length * l.roundsPerOperation(roundsPerSecond)
+	rounds := l.length * l.roundsPerOperation(cpuwork.RoundsPerSecond)
 	for b.Loop() {
-		x = compute(x, rounds)
+		x = cpuwork.Compute(x, rounds)
 	}
 	b.ReportMetric(float64(b.Elapsed())/float64(b.N)/float64(work), "time/work")
 }

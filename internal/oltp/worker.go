@@ -7,6 +7,7 @@ import (
 
 	"xidlab/harness/mvcc"
 	"xidlab/harness/workload"
+	"xidlab/internal/oltp/cpuwork"
 )
 
 // stepTransactions is the number of transactions that a step attempts.
@@ -112,7 +113,7 @@ func (w *worker) transact() error {
 	added := int32(0)
 	for i := 0; i < l.length && err == nil; i++ {
 		op := w.next()
-		w.computed = compute(w.computed, w.run.rounds)
+		w.computed = cpuwork.Compute(w.computed, w.run.rounds)
 		if l.deposits {
 			err = w.deposit(txn, op)
 		} else {

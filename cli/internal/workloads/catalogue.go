@@ -15,9 +15,10 @@ import (
 
 // The workloads that commands treat specially.
 const (
-	BuiltinTrace  = "pgbench-mixed"  // the replay of trace.Pgbench
-	OldRows       = "old-rows"       // its setup is a million transactions
-	StalledVacuum = "stalled-vacuum" // a benchmark of package gate/workloads
+	BuiltinTrace  = "pgbench-mixed"   // the replay of trace.Pgbench
+	Guarded       = "session-guarded" // it takes the parameters work and active
+	OldRows       = "old-rows"        // its setup is a million transactions
+	StalledVacuum = "stalled-vacuum"  // a benchmark of package gate/workloads
 
 	SessionRollback = "session-rollback" // another one
 )
@@ -57,8 +58,9 @@ const notGated = "is not among the gate's benchmarks: " +
 var (
 	defaults = &Group{Heading: "WORKLOADS", Default: true}
 	store    = &Group{Heading: defaults.Heading, Refusals: map[Command]string{
-		Check:   "runs on the store: xbench run checks its sums, and check -isolation checks the store if you leave out -workload",
-		Predict: "starts goroutines, which predict cannot simulate: measure it with xbench run",
+		Check: "runs on the store: xbench run checks its sums, and check -isolation checks the store if you leave out -workload",
+		Predict: "starts goroutines, which predict cannot simulate: measure it with xbench run, " +
+			"or predict " + Guarded + "/work=20us with your transaction's time",
 	}}
 	operations = &Group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; " +
 		"old-rows and those below it also by default"}
@@ -124,7 +126,7 @@ func Facts(l workload.Load) result.RowFacts {
 	if slices.ContainsFunc(workload.Stored(), func(mix *workload.Mix) bool { return mix.Name() == l.Name() }) {
 		return result.RowFacts{Kind: result.KindLevels}
 	}
-	return result.RowFacts{Kind: cmp.Or(scorecard[l.Name()], result.KindCalls)}
+	return result.RowFacts{Kind: cmp.Or(scorecard[l.Name()], scorecard[parameter.Base(l.Name())], result.KindCalls)}
 }
 
 // Refusal says why a command cannot use the workloads, and what to do instead. It is "" if the command can.

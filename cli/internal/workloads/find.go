@@ -80,6 +80,13 @@ func find(by Command, name string) ([]Entry, error) {
 		}
 		return add(nil, store, l), nil
 	}
+	if strings.HasPrefix(name, Guarded+"/") {
+		if by == Gate {
+			return nil, fmt.Errorf("workload %q %s", name, notGated)
+		}
+		mixes, err := workload.Find(name)
+		return add(nil, operations, mixes...), err
+	}
 	name = spelled(name)
 	base := parameter.Base(name)
 	other := func(e Entry) bool { return e.Name != name && parameter.Base(e.Name) != name }

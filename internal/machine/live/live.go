@@ -120,6 +120,14 @@ func Sleep(ns float64) {
 	}
 }
 
+// Compute keeps the running core busy.
+func Compute(ns float64) {
+	if c := running(); c != nil {
+		c.Progress()
+		c.Delay(ns)
+	}
+}
+
 // Yield stands for runtime.Gosched.
 func Yield() {
 	if c := running(); c != nil {

@@ -116,8 +116,8 @@ func ChosenCPUs(list string, top pin.Topology) ([]int, error) {
 func ChosenThreads(list string, n int) (threads []int, err error) {
 	for _, s := range flagset.Split(list) {
 		t, err := strconv.Atoi(s)
-		if err != nil || t < 1 || t > 1024 {
-			return nil, fmt.Errorf("-threads %s: %q is not a number of threads from 1 to 1024", list, s)
+		if err != nil || t < 1 || t > 4096 {
+			return nil, fmt.Errorf("-threads %s: %q is not a number of threads from 1 to 4096", list, s)
 		}
 		threads = append(threads, t)
 	}
