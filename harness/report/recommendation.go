@@ -3,7 +3,6 @@ package report
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"xidlab/harness/result"
@@ -77,19 +76,9 @@ func exclusion(failed []string) string {
 }
 
 // with returns the -with flags of the main run, for the end of a suggested command.
-func (m *model) with() (flags string) {
+func (m *model) with() string {
 	if len(m.runs) == 0 {
 		return ""
 	}
-	args := m.runs[0].Command
-	for i, arg := range args {
-		switch name, _, inline := strings.Cut(arg, "="); {
-		case name != "-with" && name != "--with":
-		case inline:
-			flags += " " + format.Command(args[i:i+1])
-		default:
-			flags += " " + format.Command(args[i:min(i+2, len(args))])
-		}
-	}
-	return flags
+	return scorecard.WithFlags(m.runs[0].Command)
 }

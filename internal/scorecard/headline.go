@@ -103,7 +103,7 @@ func values(v *verdict.Verdict) (list []string) {
 				text += "; " + f.Of + " has " + times(f, true) + " the throughput of " + f.Over
 			}
 		}
-		list = append(list, sentences(append([]string{text + "."}, responses(part)...)...))
+		list = append(list, sentences(append([]string{text + ".", commitTimes(part)}, responses(part)...)...))
 	}
 	return list
 }

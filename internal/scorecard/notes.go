@@ -103,14 +103,19 @@ func lacks(r *result.Run, l *verdict.Line) []string {
 // Disclaimer has the limits that every run has, in one line. Without a short table, it also stands for the table's
 // daggers and checks.
 func Disclaimer(v *verdict.Verdict) string {
-	models := sentences(v.Run.Designs.ModelNote(verdict.Names(v.Lines))...)
 	if v.Focus() == nil {
-		return sentences(models, sentences(CheckNotes(v.Run.Checks)...))
+		return sentences(append(v.Run.Designs.ModelNote(verdict.Names(v.Lines)), CheckNotes(v.Run.Checks)...)...)
 	}
+	return sentences(modelsNote(v), when(len(v.Run.Checks) > 0, "Checks are no proof."))
+}
+
+// modelsNote explains the daggers of the short table.
+func modelsNote(v *verdict.Verdict) string {
+	models := sentences(v.Run.Designs.ModelNote(verdict.Names(v.Lines))...)
 	if len(those(v, func(l *verdict.Line) bool { return isModel(v, l) })) > 1 {
 		models = "Our models."
 	}
-	return sentences(when(models != "", "†"+models), when(len(v.Run.Checks) > 0, "Checks are no proof."))
+	return when(models != "", "†"+models)
 }
 
 // Limits returns the sentences that follow the whole table. They include the curve over work.

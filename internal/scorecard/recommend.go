@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 	"xidlab/internal/verdict"
 )
@@ -25,7 +27,8 @@ func Recommendation(v *verdict.Verdict) []string {
 			when(0 < len(class) && len(class) < len(v.Lines), "All variants but "+and(class)+" need xids in the rows.")}
 	}
 	about = append(about, usersDesign(v), addPipeline(v), leftOut(v))
-	return present(append(paragraphs, sentences(about...), sentences(objections(v), worstCase(v), addWork(v)))...)
+	last := sentences(objections(v), worstCase(v), addWork(v), commitTimes(v))
+	return present(append(paragraphs, sentences(about...), last, manyCores(v))...)
 }
 
 // reliability names what casts doubt on the headline's figure.
@@ -169,6 +172,41 @@ func worstCase(v *verdict.Verdict) (text string) {
 // addWork keeps a reader from taking the gain for that of a real engine, if the run has no figure for that.
 func addWork(v *verdict.Verdict) string {
 	store := v.Columns[verdict.Store]
-	return when(v.Gain != nil && v.WithWork == nil && store.Most(oltp.WorkKey)+store.Most("flush") == 0,
+	long := store.Most(oltp.WorkKey) + store.Most("flush") + v.Scope.Most(oltp.WorkKey)
+	return when(v.Gain != nil && v.WithWork == nil && long == 0,
 		"Longer transactions shrink the difference; measure that with -workload ycsb-a/work=20us.")
+}
+
+// commitTimes gives the figure that a user compares with their engine's.
+func commitTimes(v *verdict.Verdict) string {
+	var list []string
+	for _, t := range v.CommitTimes {
+		list = append(list, duration(t.Ns)+when(len(v.Columns[verdict.Store].Cases) > 1, " on "+t.Case.FullName()))
+	}
+	return when(len(list) > 0, "The CPU time of a commit with "+v.Baseline+" is "+and(list)+".")
+}
+
+// manyCores names the command that predicts a tie's outcome on a larger machine. It takes no parameters of variants.
+func manyCores(v *verdict.Verdict) string {
+	q := v.ManyCores
+	if q == nil {
+		return ""
+	}
+	a, b := parameter.Base(q.Baseline), parameter.Base(q.Challenger)
+	return when(a != b, fmt.Sprintf("More cores: xbench predict%s -variant %s,%s -workload session-guarded/work=%s",
+		WithFlags(v.Run.Command), a, b, parameter.Duration.Format(float64(q.Work))))
+}
+
+// WithFlags returns the -with flags of a recorded command, each after a space.
+func WithFlags(args []string) (flags string) {
+	for i, arg := range args {
+		switch name, _, inline := strings.Cut(arg, "="); {
+		case name != "-with" && name != "--with":
+		case inline:
+			flags += " " + format.Command(args[i:i+1])
+		default:
+			flags += " " + format.Command(args[i:min(i+2, len(args))])
+		}
+	}
+	return flags
 }

@@ -16,12 +16,22 @@ import (
 // whole table and the limits follow.
 func Text(v *verdict.Verdict, details bool, width int) (text string) {
 	for _, p := range Recommendation(v) {
-		text += paragraph(width, "", p)
+		if p == manyCores(v) { // a command with a line break cannot be pasted
+			text += format.Line(p) + "\n"
+		} else {
+			text += paragraph(width, "", p)
+		}
 	}
+	disclaimer := Disclaimer(v)
 	if t := ShortTable(v); t != nil {
+		doubtful := func(l *verdict.Line) bool { return l.Checked() != verdict.Passed || !l.Eligible() }
+		if v.Run.Scorecard && !slices.ContainsFunc(v.Lines, doubtful) { // a sentence replaces the column of the checks
+			t.Columns = t.Columns[:len(t.Columns)-1]
+			disclaimer = sentences(modelsNote(v), "All passed checks, which are no proof.")
+		}
 		text += "\n" + t.String() + paragraph(width, "", sentences(t.Caption, when(details, t.Legend)))
 	}
-	text += paragraph(width, "", sentences(Disclaimer(v), when(!details, "More with -details.")))
+	text += paragraph(width, "", sentences(disclaimer, when(!details, "More with -details.")))
 	for i, warning := range Warnings(v) {
 		text += when(i == 0, "\n") + paragraph(width, "Warning: ", warning)
 	}

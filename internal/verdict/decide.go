@@ -27,6 +27,8 @@ func decide(r *result.Run, at string) *Verdict {
 	d.decideValues()
 	d.readReader()
 	d.quote()
+	d.readCommitTimes()
+	d.ManyCores = d.openQuestion()
 	return d.Verdict
 }
 

@@ -46,6 +46,9 @@ type Verdict struct {
 
 	WorkTies bool // WithWork shows no clear difference
 
+	CommitTimes []CommitTime  // for each case of the user's mix in the store, if the system reports CPU time
+	ManyCores   *OpenQuestion // for xbench predict
+
 	Swept  bool       // the user's workloads have several values of a parameter, and only Values mean anything
 	Values []*Verdict // for each of those values, or else for each point of the curve over work
 }

@@ -1,0 +1,58 @@
+package verdict
+
+import (
+	"cmp"
+	"time"
+
+	"xidlab/harness/result"
+	"xidlab/internal/oltp"
+)
+
+// cpuMetric is the CPU time of the whole process for each commit, in ns. Failed attempts and the vacuum count.
+const cpuMetric = "cpu-ns/op"
+
+// A CommitTime is the CPU time that the baseline needs for a commit. A user adjusts work until it is their engine's.
+type CommitTime struct {
+	Case *result.Row
+	Ns   float64
+}
+
+// readCommitTimes leaves out a case with a flush, because the store waits for that on a CPU.
+func (d *decider) readCommitTimes() {
+	for _, b := range d.cases[Store] {
+		row := b.Entries[d.Baseline].Row
+		if row == nil || !d.OwnMix || d.Swept || scopeOf(d.Run, b).Most("flush") > 0 {
+			continue
+		}
+		if ns, ok := row.Metric(cpuMetric); ok {
+			d.CommitTimes = append(d.CommitTimes, CommitTime{row, ns})
+		}
+	}
+}
+
+// fewCPUs is the most on which a tie leaves the question for a server open. One lock is predicted to stop scaling at
+// about so many.
+const fewCPUs = 8
+
+// An OpenQuestion is a pair of variants that tie on few CPUs, but may differ on many.
+type OpenQuestion struct {
+	Baseline, Challenger string
+	Work                 time.Duration
+}
+
+// openQuestion returns nil unless the run, or one of its values, shows no clear lead over the baseline.
+func (d *decider) openQuestion() *OpenQuestion {
+	for _, part := range d.Values {
+		if d.Swept && part.ManyCores != nil {
+			return part.ManyCores
+		}
+	}
+	f, base := d.Gain, d.Line(d.Baseline)
+	if f == nil || d.Swept || f.CPUs > fewCPUs || f.Most("flush") > 0 {
+		return nil
+	}
+	if !d.WorkTies && (d.Choice.Outcome == FewSamples || !base.Tied || !d.Challenger.Tied) {
+		return nil
+	}
+	return &OpenQuestion{f.Over, f.Of, cmp.Or(time.Duration(f.Most(oltp.WorkKey)), TypicalWork)}
+}
