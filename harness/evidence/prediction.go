@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"xidlab/harness/result"
 	"xidlab/internal/machine"
@@ -24,6 +25,9 @@ type Prediction struct {
 	Skipped  []result.Skip    `json:"skipped,omitempty"`
 	Failures []result.Failure `json:"failures,omitempty"` // a variant that failed has no curve for that workload
 	Withheld []Withheld       `json:"withheld,omitempty"`
+
+	// Others has the workloads with work on further machines. Failures includes those that were found there.
+	Others []*Prediction `json:"others,omitempty"`
 }
 
 // A Withheld is the end of a curve, or all of it, that has no figures because the model is not
@@ -49,6 +53,8 @@ type Curve struct {
 	Points   []Point `json:"points"` // in ascending order of core count
 	// Hypothetical is set if the variant read a time stamp counter that the machine does not have.
 	Hypothetical bool `json:"hypothetical,omitempty"`
+	// Work is the CPU time that the workload adds to each unit, outside the manager.
+	Work time.Duration `json:"work_ns,omitempty"`
 }
 
 // hypothetical reports whether the machine cannot run what the curve shows. A file without the
@@ -212,6 +218,14 @@ func (p *Prediction) check() error {
 				return fmt.Errorf("the data point for %s on %s with %d cores is invalid", c.Variant, c.Workload, pt.Cores)
 			}
 			below = pt.Cores
+		}
+	}
+	for _, other := range p.Others {
+		if other == nil {
+			return errors.New("one of its other machines is null")
+		}
+		if err := other.check(); err != nil {
+			return fmt.Errorf("on %q: %w", other.Machine.Name, err)
 		}
 	}
 	return nil

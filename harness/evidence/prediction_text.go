@@ -77,9 +77,13 @@ func (f *File) PredictionCaveats() (sentences []string) {
 			sentences = append(sentences, name+" has no curve. "+strings.Join(p.Gaps(name), " "))
 		}
 	}
-	for _, curves := range groupBy(p.Curves, func(c Curve) string { return c.Variant }) {
-		if slices.ContainsFunc(curves, p.hypothetical) {
-			sentences = append(sentences, fmt.Sprintf("%s is hypothetical, and is not ranked: %s has no time stamp counter that it can use, so there it would run on the logical clock.", curves[0].Variant, p.Machine.Name))
+	var all []Curve
+	for _, on := range slices.Concat([]*Prediction{p}, p.Others) {
+		all = append(all, on.Curves...)
+		for _, curves := range groupBy(on.Curves, func(c Curve) string { return c.Variant }) {
+			if slices.ContainsFunc(curves, on.hypothetical) {
+				sentences = append(sentences, fmt.Sprintf("%s is hypothetical, and is not ranked: %s has no time stamp counter that it can use, so there it would run on the logical clock.", curves[0].Variant, on.Machine.Name))
+			}
 		}
 	}
 	var only []string
@@ -93,7 +97,7 @@ func (f *File) PredictionCaveats() (sentences []string) {
 	if len(only) > 0 {
 		sentences = append(sentences, "Skipped for "+format.List(only, "and")+": the workloads with plain calls, which need "+format.PlainCalls+".")
 	}
-	if slices.ContainsFunc(p.Curves, func(c Curve) bool { return slices.ContainsFunc(c.Points, func(pt Point) bool { return pt.Unsteady }) }) {
+	if slices.ContainsFunc(all, func(c Curve) bool { return slices.ContainsFunc(c.Points, func(pt Point) bool { return pt.Unsteady }) }) {
 		sentences = append(sentences, "? marks a figure that did not settle: it drifted, differed between seeds or ran out of memory; raise -length.")
 	}
 	variants := p.Variants()

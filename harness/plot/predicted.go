@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/scaling"
 )
 
 // KindPredicted is the Kind of the charts of a prediction.
@@ -38,17 +40,29 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 			figure:    figure{text: plain, name: name, log: true, fixed: true, order: 1},
 			predicted: true, columns: 1, panels: []panel{{}},
 		}
-		c.subtitle += " (simulated " + p.Machine.Name + ")"
-		if gaps := p.Gaps(curves[0].Workload); len(gaps) > 0 { // a reader must not miss why a curve ends early
-			c.subtitle += ". " + strings.TrimSuffix(strings.Join(gaps, " "), ".")
+		machines := scaling.Machines(p, curves[0].Workload)
+		if len(machines) == 1 {
+			c.subtitle += " (simulated " + p.Machine.Name + ")"
+		} else {
+			c.columns, c.panels = 2, make([]panel, len(machines))
 		}
-		for _, curve := range curves {
-			l := line{name: curve.Variant, remark: p.Remark(curve), look: looks[curve.Variant]}
-			for _, pt := range curve.Points {
-				const mega = 1e6
-				l.points = append(l.points, point{x: float64(pt.Cores), y: pt.Rate / mega, lo: pt.Low / mega, hi: pt.High / mega, hollow: pt.Unsteady, note: "predicted"})
+		if curves[0].Work > 0 {
+			c.title = scaling.Answer(machines)
+			c.subtitle += ". " + strings.TrimSuffix(scaling.Scope(machines), ".")
+		}
+		for i, m := range machines {
+			gaps := strings.Join(m.Gaps(curves[0].Workload), " ")
+			if len(machines) > 1 {
+				c.panels[i].title = m.Machine.Name
 			}
-			c.panels[0].lines = append(c.panels[0].lines, l)
+			if i > 0 {
+				c.caption = append(c.caption,
+					fmt.Sprintf("The bands of %s are widened %v×.", m.Machine.Name, m.Machine.Band))
+			}
+			if gaps != "" { // a reader must not miss why a curve ends early
+				c.subtitle += ". " + strings.TrimPrefix(c.panels[i].title+": ", ": ") + strings.TrimSuffix(gaps, ".")
+			}
+			c.panels[i].lines = predictedLines(m, looks)
 		}
 		most, labelled := float64(evidence.Longest(curves).Last().Cores), 0.0
 		for _, x := range xsOf(c.panels...) {
@@ -59,6 +73,19 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 		charts = append(charts, c)
 	}
 	return charts
+}
+
+func predictedLines(m scaling.Machine, looks map[string]look) (lines []line) {
+	for _, curve := range m.Curves {
+		l := line{name: curve.Variant, remark: m.Remark(curve), look: looks[curve.Variant]}
+		for _, pt := range curve.Points {
+			const mega = 1e6
+			l.points = append(l.points, point{x: float64(pt.Cores), y: pt.Rate / mega, lo: pt.Low / mega,
+				hi: pt.High / mega, hollow: pt.Unsteady, note: "predicted"})
+		}
+		lines = append(lines, l)
+	}
+	return lines
 }
 
 // Points returns the noun for the chart's data points: "measurement" or "prediction".

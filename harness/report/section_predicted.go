@@ -3,11 +3,13 @@ package report
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/scaling"
 	"xidlab/internal/tabulate"
 )
 
@@ -67,11 +69,17 @@ func (m *model) curves(s *Section, f *evidence.File) {
 	for i, curves := range p.Workloads() {
 		m.drawn++
 		s.add(Heading{fmt.Sprint("predicted-", i+1), curves[0].Workload})
-		if x, ok := p.Crossover(curves); ok {
+		machines := scaling.Machines(p, curves[0].Workload)
+		if curves[0].Work > 0 {
+			s.say(literal(scaling.Answer(machines) + " " + scaling.Scope(machines)))
+		} else if x, ok := p.Crossover(curves); ok {
 			s.say(Text(x.Sentence(format.Code)))
 		}
 		for _, sentence := range p.Gaps(curves[0].Workload) {
 			s.note(literal(sentence)) // the Markdown form has no captions
+		}
+		for _, other := range machines[1:] {
+			s.note(literal(strings.Join(slices.Insert(other.Gaps(curves[0].Workload), 0, other.Describe()), " ")))
 		}
 		// The section has said what the caption says.
 		s.add(&Figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: m.predictions[i], Command: again(f), machine: p.Describe()}, limitTable(p, curves))

@@ -131,7 +131,7 @@ func (m *Measurement) Trial(ctx context.Context, simulate Simulator, s Settings)
 	if err != nil {
 		return nil, err
 	}
-	fitCosts(ctx, p, alone, work)
+	fitCosts(ctx, p, alone, work, m.workloads)
 	together, _, err := m.predict(ctx, simulate, s, slices.DeleteFunc(slices.Clone(m.rows), func(row *result.Row) bool { return row.Threads == 1 }))
 	if err != nil {
 		return nil, err
@@ -211,7 +211,8 @@ const priorWeight = 0.2
 
 // fitCosts fits the costs of work to one-thread rows, and updates their predictions. All variants
 // share the costs. With one core, time is linear in them.
-func fitCosts(ctx context.Context, p *machine.Profile, cases []evidence.Case, counts []machine.Result) {
+func fitCosts(ctx context.Context, p *machine.Profile, cases []evidence.Case, counts []machine.Result,
+	workloads map[string]Workload) {
 	params := append(p.Costs.Fields(), &p.Counter)
 	var prior []float64
 	for _, cost := range params {
@@ -219,7 +220,8 @@ func fitCosts(ctx context.Context, p *machine.Profile, cases []evidence.Case, co
 	}
 	loss := func(float64) (sum float64) {
 		for i, r := range counts {
-			cases[i].Predicted = 1e9 / (r.Work.Time(&p.Costs) + r.Readings*p.Counter)
+			outside := float64(workloads[cases[i].Workload].Work)
+			cases[i].Predicted = 1e9 / (r.Work.Time(&p.Costs) + r.Readings*p.Counter + outside)
 			sum += misfit(cases[i].Predicted, cases[i].Measured)
 		}
 		for i, cost := range params {

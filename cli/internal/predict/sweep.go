@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
@@ -16,7 +17,8 @@ import (
 // A Workload is one that can be simulated.
 type Workload struct {
 	Name, Unit string
-	Trace      string // see [job.Job]
+	Trace      string        // see [job.Job]
+	Work       time.Duration // that it adds to each unit
 }
 
 // Settings apply to every simulation.
@@ -32,12 +34,13 @@ const (
 	virtualTime   = 4e6
 	eventsPerCore = 250_000
 	memoryLimit   = 128 << 20
+	leastUnits    = 200 // of each core, if its work alone would leave fewer
 )
 
 // jobs returns the simulations of one point.
 func (s Settings) jobs(variant string, w Workload, cores int, pinned bool) (jobs []job.Job) {
 	limits := machine.Limits{
-		Time:   s.Length * virtualTime,
+		Time:   s.Length * max(virtualTime, leastUnits*float64(w.Work)),
 		Events: int64(s.Length * eventsPerCore * float64(cores+2)),
 		Memory: int64(s.Length * memoryLimit),
 	}
@@ -84,7 +87,7 @@ func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job
 			return
 		}
 	}
-	c := evidence.Curve{Variant: variant, Workload: w.Name, Unit: w.Unit}
+	c := evidence.Curve{Variant: variant, Workload: w.Name, Unit: w.Unit, Work: w.Work}
 	for at := 0; at < len(jobs); at += p.Seeds {
 		cores, seeds := jobs[at].Cores, outcomes[at:at+p.Seeds]
 		if reason := withheld(p.Machine.Validated, cores, seeds); reason != "" {

@@ -9,44 +9,61 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/scaling"
 )
 
 // Prediction prints a table of predicted throughput for each workload of f.
 func Prediction(w io.Writer, f *evidence.File) {
 	p := f.Prediction
+	for _, curves := range p.Workloads() {
+		if machines := scaling.Machines(p, curves[0].Workload); curves[0].Work > 0 {
+			fmt.Fprint(w, format.Paragraph("", 2, scaling.Answer(machines)))
+			fmt.Fprintln(w, format.Paragraph("", 2, scaling.Scope(machines)))
+		}
+	}
 	fmt.Fprint(w, format.Paragraph("", 2, "PREDICTED, not measured. "+p.Describe()))
 	for _, curves := range p.Workloads() {
-		columns := evidence.Longest(curves).Points
-		fmt.Fprintf(w, "\n%s: predicted million %ss per second\n", curves[0].Workload, curves[0].Unit)
-		t := format.RightColumns(w)
-		width := len("cores")
-		for _, c := range curves {
-			width = max(width, format.Width(c.Variant+p.Remark(c)))
-		}
-		fmt.Fprintf(t, "%-*s\t", width, "cores")
-		for _, pt := range columns {
-			fmt.Fprint(t, strconv.Itoa(pt.Cores)+"\t")
-		}
-		fmt.Fprint(t, "band of the last\t\n")
-		for _, c := range curves {
-			fmt.Fprintf(t, "%-*s\t", width, c.Variant+p.Remark(c))
-			for _, pt := range c.Points {
-				fmt.Fprint(t, evidence.Millions(pt.Rate)+pt.Mark()+"\t")
-			}
-			fmt.Fprint(t, strings.Repeat("-\t", len(columns)-len(c.Points)))
-			fmt.Fprintf(t, "%s to %s\t\n", evidence.Millions(c.Last().Low), evidence.Millions(c.Last().High))
-		}
-		t.Flush()
-		for _, sentence := range p.Gaps(curves[0].Workload) {
-			fmt.Fprint(w, format.Paragraph("", 2, sentence))
-		}
+		rates(w, p, curves)
 		limits(w, p, curves)
 		if x, ok := p.Crossover(curves); ok {
 			fmt.Fprint(w, format.Paragraph("", 2, x.Sentence(func(name string) string { return name })))
 		}
 	}
+	for _, other := range p.Others {
+		fmt.Fprint(w, "\n", format.Paragraph("", 2, other.Describe()))
+		for _, curves := range other.Workloads() {
+			rates(w, other, curves)
+		}
+	}
 	fmt.Fprintln(w)
 	for _, sentence := range f.PredictionCaveats() {
+		fmt.Fprint(w, format.Paragraph("", 2, sentence))
+	}
+}
+
+func rates(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
+	columns := evidence.Longest(curves).Points
+	fmt.Fprintf(w, "\n%s: predicted million %ss per second\n", curves[0].Workload, curves[0].Unit)
+	t := format.RightColumns(w)
+	width := len("cores")
+	for _, c := range curves {
+		width = max(width, format.Width(c.Variant+p.Remark(c)))
+	}
+	fmt.Fprintf(t, "%-*s\t", width, "cores")
+	for _, pt := range columns {
+		fmt.Fprint(t, strconv.Itoa(pt.Cores)+"\t")
+	}
+	fmt.Fprint(t, "band of the last\t\n")
+	for _, c := range curves {
+		fmt.Fprintf(t, "%-*s\t", width, c.Variant+p.Remark(c))
+		for _, pt := range c.Points {
+			fmt.Fprint(t, evidence.Millions(pt.Rate)+pt.Mark()+"\t")
+		}
+		fmt.Fprint(t, strings.Repeat("-\t", len(columns)-len(c.Points)))
+		fmt.Fprintf(t, "%s to %s\t\n", evidence.Millions(c.Last().Low), evidence.Millions(c.Last().High))
+	}
+	t.Flush()
+	for _, sentence := range p.Gaps(curves[0].Workload) {
 		fmt.Fprint(w, format.Paragraph("", 2, sentence))
 	}
 }

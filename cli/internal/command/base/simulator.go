@@ -27,6 +27,7 @@ type SimulatorFlags struct {
 	With      WithFlag
 	Variant   string
 	Processes int
+	Work      bool // a workload has the parameter work
 }
 
 // BuildSimulator compiles the simulator, and adds the designs of -with to inv.Variants.
@@ -58,11 +59,15 @@ func (s *Simulator) build(ctx context.Context, inv *Invocation, f *SimulatorFlag
 	if err := m.Complete(ctx); err != nil {
 		return "", err
 	}
+	if f.Work && m.Provides(ctx, "xidlab/internal/oltp/cpuwork") != nil {
+		return "", fmt.Errorf("the module in %s requires an xidlab that cannot simulate work: upgrade it", m.Dir)
+	}
 	// The simulator is a program of its own, which has only the variants of xidlab and of -with.
 	compiledIn := slices.DeleteFunc(slices.Clone(inv.Variants), BuiltIn)
 	inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool { return !BuiltIn(v) || SessionsOnly(v) && !m.HasSessionsOnly() })
-	// The waits of pipeline are slow to simulate, so it must be named. The module may require a release without it.
-	if f.Variant == "" || m.Provides(ctx, "xidlab/variants/pipeline") != nil {
+	// The waits of pipeline are slow to simulate, so without work it must be named. The module may require a
+	// release without it.
+	if f.Variant == "" && !f.Work || m.Provides(ctx, "xidlab/variants/pipeline") != nil {
 		inv.Variants = slices.DeleteFunc(inv.Variants, HasTimestamps)
 	}
 	s.Sessions = m.HasSessionsOnly()

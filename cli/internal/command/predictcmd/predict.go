@@ -44,7 +44,7 @@ type predictFlags struct {
 
 const (
 	predictedWorkloads = "txn-snapshot/active=0,txn-snapshot/active=256,read-mostly," + predictedSessions
-	predictedSessions  = "session-guarded"
+	predictedSessions  = workloads.Guarded
 	predictSeeds       = 3
 	maxSeeds           = 100
 	minLength          = 0.01
@@ -60,7 +60,8 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs.StringVar(&f.Variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.workload, "workload", "", "the workloads, `NAME,...` (see xbench list; default:\n\t"+predictedWorkloads+")")
 	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` instead of the default workloads")
-	fs.StringVar(&f.machine, "machine", predict.DefaultProfile, "the machine: "+strings.Join(predict.Profiles(), ", ")+", or a profile `FILE`")
+	fs.StringVar(&f.machine, "machine", predict.DefaultProfile, "the machine: "+strings.Join(predict.Profiles(), ", ")+
+		", or a profile `FILE`;\n\twithout this flag, a workload with work runs on all of them")
 	fs.StringVar(&f.cores, "cores", "", "core counts, `N,...` (default: powers of two, as far as the model is validated)")
 	fs.BoolVar(&f.quick, "quick", false, "a first look: -seeds 1 -length 0.5")
 	fs.Uint64Var(&f.seed, "seed", 1, "the first random seed; the same flags always give the same predictions")
@@ -82,6 +83,8 @@ simulator first, so it needs the go command. The manual's page
 on predicting has the model, its errors and its limits.
 
 EXAMPLES
+  xbench predict -variant rwmutex,epoch -workload session-guarded/work=20us
+                                                     where each stops scaling, at 20 µs a transaction
   xbench predict                                     all variants, 1 to 64 cores, in two minutes
   xbench predict -quick -with ./mine                 a first look, with your own manager
   xbench predict -machine graviton2 -workload mixed  another machine and workload
@@ -169,7 +172,7 @@ func (f *predictFlags) chosenWorkloads(list string) (chosen []predict.Workload, 
 	for _, l := range loads {
 		w := predict.Workload{Name: l.Name(), Unit: "transaction", Trace: f.trace}
 		if mix, ok := l.(*workload.Mix); ok {
-			w.Unit, w.Trace = mix.Unit(), ""
+			w.Unit, w.Trace, w.Work = mix.Unit(), "", mix.Work()
 		} else if w.Name == workloads.BuiltinTrace {
 			w.Trace = job.BuiltInTrace
 		}
@@ -191,6 +194,10 @@ func sweep(ctx context.Context, inv *base.Invocation, f *predictFlags, s predict
 	if err != nil {
 		return exit.UsageError(err)
 	}
+	withWork := slices.DeleteFunc(slices.Clone(workloads), func(w predict.Workload) bool { return w.Work == 0 })
+	if f.Work = len(withWork) > 0; f.Work { // scaling is relative to one core
+		cores = slices.Compact(slices.Insert(cores, 0, 1))
+	}
 	file, err := newPrediction(inv, f, evidence.KindPrediction)
 	if err != nil {
 		return err
@@ -204,6 +211,9 @@ func sweep(ctx context.Context, inv *base.Invocation, f *predictFlags, s predict
 		workloads = slices.DeleteFunc(workloads, func(w predict.Workload) bool { return w.Name == predictedSessions })
 	}
 	p, err := predict.Sweep(ctx, sim.Run, s, sim.Variants, workloads, cores)
+	if err == nil && f.Work && !flagset.IsSet(f.set, "machine") {
+		err = addProfiles(ctx, p, sim, s, withWork, cores)
+	}
 	if errors.Is(err, predict.ErrTooShort) {
 		return exit.UsageError(err)
 	}
@@ -220,6 +230,21 @@ func sweep(ctx context.Context, inv *base.Invocation, f *predictFlags, s predict
 		return exit.Join(exit.WithCode(exit.Failed, fmt.Errorf("%s %w, on %s: %s; xbench check and explore find the cause", first.Variant, predict.ErrFailed, first.Workload, format.Line(first.Error))), err)
 	}
 	return err
+}
+
+// addProfiles predicts the workloads on each other built-in machine, as far as its model is validated.
+func addProfiles(ctx context.Context, p *evidence.Prediction, sim *base.Simulator, s predict.Settings,
+	workloads []predict.Workload, cores []int) (err error) {
+	for _, name := range predict.Profiles() {
+		if s.Machine, err = predict.LoadProfile(name); err == nil && name != p.Machine.Name {
+			valid, _ := slices.BinarySearch(cores, predict.Validity(s.Machine).Cores+1)
+			err = predict.AddMachine(ctx, p, sim.Run, s, sim.Variants, workloads, cores[:valid])
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // newPrediction begins a file of that kind, and makes sure that it can be saved.

@@ -7,6 +7,7 @@ package predictcmd
 import (
 	"encoding/json"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -74,6 +75,25 @@ func TestSimulator(t *testing.T) {
 			if limit, _, _ := p.Curves[i].Last().LimitCells(); limit != want {
 				t.Errorf("the limit is %q, want %s", limit, want)
 			}
+		}
+	})
+	t.Run("with work, only the lock stops scaling", func(t *testing.T) {
+		p := sweep("rwmutex,epoch,pipeline", predictedSessions+"/work=5us/active=16", 1, 32)
+		for i, scales := range []bool{false, true, true} {
+			alone, all := p.Curves[i].Points[0].Rate, p.Curves[i].Last().Rate
+			if alone < 170e3 || alone > 210e3 || (all > 24*alone) != scales {
+				t.Errorf("%+v", p.Curves[i])
+			}
+		}
+	})
+	t.Run("work adds pipeline to the default variants", func(t *testing.T) {
+		inv.Variants = base.OwnVariants
+		other, err := base.BuildSimulator(t.Context(), inv, &base.SimulatorFlags{With: f.With, Work: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if other.Close(); !slices.Contains(other.Variants, "pipeline") || len(other.Variants) != len(sim.Variants)+1 {
+			t.Error(other.Variants)
 		}
 	})
 	t.Run("the hardware clock scales", func(t *testing.T) {

@@ -1,0 +1,77 @@
+package command
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/workloads"
+	"xidlab/harness/evidence"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+	"xidlab/internal/test/testfile"
+)
+
+func TestPredictionWithWorkBeginsWithItsAnswer(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const line = "predict -variant rwmutex,epoch,epoch-tsc -workload txn,session-guarded/work=20us "
+	const answer = "Predicted at 20 µs: rwmutex stops scaling at 1 core; epoch and epoch-tsc scale to 64 cores."
+	out, _ := succeed(t, strings.Fields(line)...)
+	if out = strings.Join(strings.Fields(out), " "); !strings.HasPrefix(out, answer) ||
+		strings.Count(out, "txn: predicted") != 1 || strings.Count(out, "work=20us: predicted") != 4 {
+		t.Error(out)
+	}
+	contains(t, out, "upper limit", "epyc up to 8 cores", "graviton2 has no time stamp counter")
+	plots, _ := filepath.Glob("results/*/*-predicted-session-guarded-work-20us.svg")
+	saved, _ := filepath.Glob("results/*/*-prediction.json")
+	if len(plots) != 1 || len(saved) != 1 {
+		t.Fatalf("saved %q and %q", plots, saved)
+	}
+	contains(t, testfile.Read(t, plots[0]), answer, ">lab<", ">epyc<", ">graviton2<", ">xeon<", "upper limit")
+	f, err := evidence.Load(saved[0])
+	if err != nil || len(f.Prediction.Others) != 3 || len(f.Prediction.Others[0].Withheld) != 0 {
+		t.Fatalf("%+v, %v", f, err)
+	}
+	succeed(t, strings.Fields(oneSample+"-variant rwmutex,epoch -workload txn -plots=false")...)
+	succeed(t, "report", "-o", "report.md")
+	contains(t, testfile.Read(t, "report.md"), answer, "upper limit", "Simulated machine: xeon")
+
+	out, _ = succeed(t, strings.Fields(line+"-save= -machine lab -cores 32")...)
+	out = strings.Join(strings.Fields(out), " ")
+	contains(t, out, "rwmutex stops scaling at 1 to 32 cores;", "work=20us on lab up to 32 cores.")
+
+	for _, broken := range []string{`"others": [null,`, `"others": [{},`} {
+		text := strings.Replace(strings.Join(strings.Fields(testfile.Read(t, saved[0])), " "), `"others": [`, broken, 1)
+		testfile.Write(t, "broken.json", strings.Replace(text, `"others":[`, broken, 1))
+		if _, err := evidence.Load("broken.json"); err == nil {
+			t.Errorf("a file with %s has opened", broken)
+		}
+	}
+}
+
+func TestWorkInEachCommand(t *testing.T) {
+	refuses(t, exit.Usage, "predict session-guarded/work=20us", "predict", "-workload", "ycsb-a/work=5us")
+	refuses(t, exit.Usage, "work must be a duration", "predict", "-workload", "session-guarded/work=20")
+	_, err := workloads.Choose(workloads.Gate, []string{"session-guarded/work=1us"})
+	contains(t, fmt.Sprint(err), "not among the gate's benchmarks")
+	refuses(t, exit.Usage, "from 1 to 4096", brief(t.TempDir(), "-workload", "ycsb-a/workers=4097")...)
+	refuses(t, exit.Usage, "from 1 to 4096", brief(t.TempDir(), "-threads", "4097")...)
+
+	dir := t.TempDir()
+	out, _ := succeed(t, brief(dir, "-variant", "rwmutex,epoch", "-workload",
+		"session-guarded/active=2/work=1us,ycsb-a/rows=1000")...)
+	reported := pin.ProcessUsage().CPU != pin.Unknown
+	if strings.Contains(strings.Join(strings.Fields(out), " "), "CPU time of a commit with rwmutex") != reported {
+		t.Error(out)
+	}
+	var cases []string
+	for _, row := range loadRun(t, resultFile(t, dir)).Measured() {
+		if _, has := row.Metric("cpu-ns/op"); has != (reported && row.About().Kind == result.KindStore) {
+			t.Errorf("%s has the metrics %v", row.Name(), row.Metrics)
+		}
+		cases = append(cases, fmt.Sprint(row.Variant, " ", row.FullName(), " ", row.About().Kind))
+	}
+	contains(t, strings.Join(cases, ", "), "epoch session-guarded/work=1us/active=2 sessions")
+}
