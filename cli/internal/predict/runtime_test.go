@@ -29,12 +29,36 @@ func BenchmarkRuntime(b *testing.B) {
 			runtime.Gosched()
 		}
 	})
-	b.Run("wake", func(b *testing.B) { wake(b, false) })
-	b.Run("switch", func(b *testing.B) { wake(b, true) })
+	b.Run("wake", func(b *testing.B) {
+		delay, signal := wake(b, b.Loop, false)
+		b.ReportMetric(delay, "ns/op")
+		b.ReportMetric(signal, "signal-ns")
+	})
+	b.Run("switch", func(b *testing.B) {
+		delay, _ := wake(b, b.Loop, true)
+		b.ReportMetric(delay, "ns/op")
+	})
+}
+
+// MeasureWaiting takes a short sample of those figures that unpinned goroutines depend on.
+func MeasureWaiting(b *testing.B) (spin, signal, switching float64) {
+	const rounds, spins = 20, 100
+	upTo := func(n int) func() bool { return func() bool { n--; return n >= 0 } }
+	var times []float64
+	for range rounds {
+		began := time.Now()
+		for range spins {
+			doSpin()
+		}
+		times = append(times, float64(time.Since(began))/spins)
+	}
+	_, signal = wake(b, upTo(rounds), false)
+	switching, _ = wake(b, upTo(rounds), true)
+	return stats.Summarize(times).Median, signal, switching
 }
 
 // wake unlocks a mutex on which another thread sleeps, and then computes or blocks until that runs.
-func wake(b *testing.B, block bool) {
+func wake(b *testing.B, more func() bool, block bool) (delay, signal float64) {
 	if runtime.GOMAXPROCS(0) < 2 {
 		b.Fatal("waking needs two CPUs")
 	}
@@ -59,7 +83,7 @@ func wake(b *testing.B, block bool) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	var signals, delays []float64
-	for b.Loop() {
+	for more() {
 		mu.Lock()
 		asked.Store(false)
 		woke.Store(0)
@@ -73,15 +97,11 @@ func wake(b *testing.B, block bool) {
 		for !block && woke.Load() == 0 {
 		}
 		<-reply
+		signals = append(signals, float64(after-before))
 		if block {
 			before = after
-		} else {
-			signals = append(signals, float64(after-before))
 		}
 		delays = append(delays, float64(time.Duration(woke.Load())-before))
 	}
-	b.ReportMetric(stats.Summarize(delays).Median, "ns/op")
-	if !block {
-		b.ReportMetric(stats.Summarize(signals).Median, "signal-ns")
-	}
+	return stats.Summarize(delays).Median, stats.Summarize(signals).Median
 }
