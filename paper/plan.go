@@ -81,7 +81,7 @@ var plan = []step{
 	{name: "trace", usual: time.Minute, goTest: true, about: "epoch against the fastest designs on the reduced trace",
 		args: []string{"test", "./internal/oltp", "-run=-", "-bench=Trace|Calls", "-benchtime=61x",
 			"-rivals=epoch,hekaton,osic"}},
-	{name: "badger", usual: 8 * time.Minute, goTest: true, about: "what a real Badger gains, and what xbench predicts",
+	{name: "badger", usual: 15 * time.Minute, goTest: true, about: "what a real Badger gains, and what xbench predicts",
 		args: []string{"test", "-C=example/badger", "-run=-", "-bench=Transfer", "-benchtime=15x", "-timeout=30m"}},
 	{name: "explore", usual: 3 * time.Minute, sim: true, about: "model checking of small programs on every variant",
 		args: []string{"explore"}},

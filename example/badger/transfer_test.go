@@ -21,7 +21,8 @@ import (
 	"xidlab/harness/stats"
 )
 
-// The method of the prediction was chosen on the first four mixes, which are YCSB A and B. The last two only test it.
+// The method of the prediction was chosen on the first four mixes, which are YCSB A and B. The others only test it.
+// The last two have many conflicts.
 var mixes = []mix{
 	{rows: 100_000, ops: 4, reads: 50, skew: 0.99, workers: runtime.GOMAXPROCS(0)},
 	{rows: 100_000, ops: 4, reads: 95, skew: 0.99, workers: runtime.GOMAXPROCS(0)},
@@ -29,6 +30,8 @@ var mixes = []mix{
 	{rows: 100_000, ops: 4, reads: 95, skew: 0.99, workers: 256},
 	{rows: 100_000, ops: 10, reads: 80, skew: 0.5, workers: 16},
 	{rows: 100_000, ops: 1, reads: 20, skew: 0.99, workers: 64},
+	{rows: 100_000, ops: 8, reads: 50, skew: 0.99, workers: 32},
+	{rows: 10_000, ops: 2, reads: 0, skew: 0.9, workers: 128},
 }
 
 // The places in managers.
@@ -39,11 +42,14 @@ type trial struct {
 	mix
 	real [len(managers)][]float64 // commits per second of Badger
 	cpu  []float64                // seconds for each commit, with the watermarks
+	busy []float64                // the share of the CPUs that this took
+	runs []step                   // of xbench
 }
 
 // BenchmarkTransfer measures what a real Badger gains from the variant pipeline, and what xbench predicts. An iteration
 // takes one sample of each manager on each mix, in random order, on a new database. The prediction follows
-// docs/choosing.md, and so uses nothing of the real samples but the CPU time of a commit with the watermarks.
+// docs/choosing.md, and so uses nothing of the real samples but the CPU time of a commit with the watermarks. Its
+// runs alternate with the samples, because the speed of a machine drifts.
 func BenchmarkTransfer(b *testing.B) {
 	trials, rng := make([]trial, len(mixes)), rand.New(rand.NewPCG(1, 0))
 	for round := uint64(0); b.Loop(); round++ {
@@ -53,24 +59,29 @@ func BenchmarkTransfer(b *testing.B) {
 			for _, m := range rng.Perm(len(managers)) {
 				rate, cpu := sample(b, x, ops, managers[m], round)
 				if t.real[m] = append(t.real[m], rate); m == watermarks {
-					t.cpu = append(t.cpu, cpu)
+					t.cpu, t.busy = append(t.cpu, cpu), append(t.busy, rate*cpu/float64(runtime.GOMAXPROCS(0)))
 				}
+			}
+			if round%2 == 0 {
+				t.rescale(b)
 			}
 		}
 	}
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "\nGains of pipeline, with 95 % intervals")
-	fmt.Fprintln(w, "workload\tover Badger's oracle\tover the example\twork\tpredicted\tpredicted/real\twithout work")
+	fmt.Fprintln(w, "workload\tover Badger's oracle\tover the example\twork\tpredicted\tpredicted/real\t"+
+		"not rescaled\twithout work\tCPU time, store/Badger\tconflicts in the store\tbusy CPUs in Badger")
 	worst, means := 1.0, slices.Repeat([]float64{1}, len(trials[0].cpu)) // the geometric mean of each round
 	var gains []stats.Summary
 	for _, t := range trials {
 		overOwn, real := ratio(t.real[pipelined], t.real[own]), ratio(t.real[pipelined], t.real[watermarks])
 		gains = append(gains, overOwn)
-		work, bare := t.work(b)
-		predicted, _ := lab(b, t.name()+"/work="+work.String())
+		last, cpu := t.settled()
+		work, bare, predicted := last.work, stats.Summarize(t.runs[0].gains), stats.Summarize(last.gains)
 		miss := predicted.Median / real.Median
-		fmt.Fprintf(w, "%s\t%s\t%s\t%v\t%s\t%.2f\t%.1f\n",
-			t.name(), text(overOwn), text(real), work, text(predicted), miss, bare.Median)
+		fmt.Fprintf(w, "%s\t%s\t%s\t%v\t%s\t%.2f\t%.2f\t%.1f\t%.2f\t%.0f %%\t%.0f %%\n",
+			t.name(), text(overOwn), text(real), work, text(predicted), miss, stats.Summarize(t.runs[1].gains).Median,
+			bare.Median, cpu, last.conflicts, 100*stats.Summarize(t.busy).Median)
 		if math.Abs(math.Log(miss)) > math.Abs(math.Log(worst)) {
 			worst = miss
 		}
@@ -121,17 +132,49 @@ func sample(b *testing.B, x mix, ops []operation, m manager, seed uint64) (rate,
 	return rate, cpu
 }
 
-// work returns the CPU time of a real commit, less that of one in xbench's store. bare is the gain without work.
-func (t *trial) work(b *testing.B) (work time.Duration, bare stats.Summary) {
-	bare, rate := lab(b, t.name())
-	seconds := stats.Summarize(t.cpu).Median - float64(min(t.workers, runtime.GOMAXPROCS(0)))/rate
-	return time.Duration(max(seconds, 0) * 1e9).Round(100 * time.Nanosecond), bare
+// A step is one run of xbench.
+type step struct {
+	work      time.Duration
+	gains     []float64 // of pipeline, in each pair of samples
+	cpu       float64   // seconds for each commit, with the watermarks
+	conflicts float64   // per cent of their attempts
+	real      float64   // the seconds for a commit in Badger's latest samples
 }
 
-// lab returns what xbench measures on a workload: the gain of pipeline, and the commits per second of this example.
-func lab(b *testing.B, workload string) (gain stats.Summary, rate float64) {
+// rescale takes the manual's next step. The first run has no work, and the second has the difference between the CPU
+// times of a commit. Each further one multiplies the work by their ratio.
+func (t *trial) rescale(b *testing.B) {
+	real := stats.Summarize(t.cpu[max(len(t.cpu)-3, 0):]).Median
+	run := func(seconds float64) {
+		s := lab(b, t.name(), time.Duration(seconds*1e9).Round(100*time.Nanosecond))
+		s.real = real
+		t.runs = append(t.runs, s)
+	}
+	if t.runs == nil {
+		run(0)
+		run(max(real-t.runs[0].cpu, 0))
+		return
+	}
+	last := t.runs[len(t.runs)-1]
+	run(last.work.Seconds() * real / last.cpu)
+}
+
+// settled pools the later half of the runs. cpu is their time for a commit over Badger's, which should be near 1.
+func (t *trial) settled() (pooled step, cpu float64) {
+	var works, ratios []float64
+	for _, s := range t.runs[len(t.runs)/2:] {
+		pooled.gains, pooled.conflicts = append(pooled.gains, s.gains...), s.conflicts
+		works, ratios = append(works, float64(s.work)), append(ratios, s.cpu/s.real)
+	}
+	pooled.work = time.Duration(stats.Summarize(works).Median)
+	return pooled, stats.Summarize(ratios).Median
+}
+
+// lab returns what xbench measures on a workload with so much work.
+func lab(b *testing.B, workload string, work time.Duration) step {
+	workload += "/work=" + work.String()
 	cmd := exec.CommandContext(b.Context(), "go", "tool", "xbench", "run", "-with", ".", "-variant", "badger,pipeline",
-		"-workload", workload, "-gc", "ballast", "-duration", "8s", "-check=false", "-plots=false", "-json",
+		"-workload", workload, "-gc", "ballast", "-duration", "3s", "-check=false", "-plots=false", "-json",
 		"-o", b.TempDir())
 	var log strings.Builder
 	cmd.Stderr = &log
@@ -140,23 +183,32 @@ func lab(b *testing.B, workload string) (gain stats.Summary, rate float64) {
 	if err := cmp.Or(err, json.Unmarshal(out, &r)); err != nil {
 		b.Fatalf("%v: %v\n%s", cmd, err, &log)
 	}
+	row := func(variant string) *result.Row {
+		return &r.Rows[slices.IndexFunc(r.Rows, func(row result.Row) bool { return row.Variant == variant })]
+	}
 	rates := func(variant string) (rates []float64) {
-		i := slices.IndexFunc(r.Rows, func(row result.Row) bool { return row.Variant == variant })
-		for _, s := range r.Rows[i].Slices {
+		for _, s := range row(variant).Slices {
 			rates = append(rates, s.Rate())
 		}
 		return rates
 	}
-	return ratio(rates("pipeline"), rates("badger")), stats.Summarize(rates("badger")).Median
+	ns, ok := row("badger").Metric("cpu-ns/op")
+	if !ok {
+		b.Fatalf("%v has measured no CPU time", cmd)
+	}
+	conflicts, _ := row("badger").Metric("write-conflicts-percent")
+	return step{work: work, gains: paired(rates("pipeline"), rates("badger")), cpu: ns / 1e9, conflicts: conflicts}
 }
 
 // ratio summarizes the ratios of paired samples.
-func ratio(a, b []float64) stats.Summary {
+func ratio(a, b []float64) stats.Summary { return stats.Summarize(paired(a, b)) }
+
+func paired(a, b []float64) []float64 {
 	ratios := make([]float64, len(a))
 	for i := range ratios {
 		ratios[i] = a[i] / b[i]
 	}
-	return stats.Summarize(ratios)
+	return ratios
 }
 
 // printRatio writes a median and its 95 % interval as a line of the Go benchmark format, which go run ./paper reads.
