@@ -1,3 +1,5 @@
+//go:build !predict
+
 package cpuwork
 
 import (
