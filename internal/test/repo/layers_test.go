@@ -85,7 +85,7 @@ internal/oltp/internal/*   : core
 internal/tabulate          : harness/evidence internal/format
 internal/scaling           : harness/evidence internal/format
 internal/rank              : harness/pin harness/result harness/stats internal/format
-internal/verdict           : harness/result harness/stats internal/format internal/oltp internal/rank internal/parameter
+internal/verdict           : harness/result harness/stats internal/format internal/oltp internal/oltp/cpuwork internal/rank internal/parameter
 internal/scorecard         : harness/result harness/summary internal/format internal/oltp internal/parameter internal/rank internal/verdict
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
