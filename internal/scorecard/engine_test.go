@@ -58,6 +58,13 @@ func TestATieOnFewCPUsNamesThePrediction(t *testing.T) {
 	says(t, on(2, ownMixRun("ycsb-a/work=0 2 rwmutex=1 epoch=2; ycsb-a/work=9us 2 rwmutex=1 epoch=1", "work")),
 		command+"9us")
 	says(t, on(2, namedRun("mix/work=5us 2 rwmutex=1 epoch=1")), command+"5us|!Longer transactions")
+	says(t, on(2, namedRun("mix/work=5us/active=8 2 rwmutex=1 epoch=1; mix/active=99 2 rwmutex=1 epoch=1")),
+		command+"5us/active=8")
+	for ns, want := range map[float64]string{30_400: "30us", 2e6: "1ms"} {
+		r := ownMixRun("ycsb-a/work=17us 2 rwmutex=1 epoch=1", "")
+		r.Rows[0].Metrics = []result.Metric{{Name: "cpu-ns/op", Value: ns}}
+		says(t, on(2, r), command+want+"|!active")
+	}
 	for speed, want := range map[string]string{"1": command + "20us", "2": none} {
 		r := defaultRun("ycsb-a 2 rwmutex=1 epoch=2")
 		r.Work = storeRows("ycsb-a/work=20us 2 rwmutex=1 epoch=" + speed + "; ycsb-a/work=100us 2 rwmutex=1 epoch=1")

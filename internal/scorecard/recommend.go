@@ -193,8 +193,9 @@ func manyCores(v *verdict.Verdict) string {
 		return ""
 	}
 	a, b := parameter.Base(q.Baseline), parameter.Base(q.Challenger)
-	return when(a != b, fmt.Sprintf("More cores: xbench predict%s -variant %s,%s -workload session-guarded/work=%s",
-		WithFlags(v.Run.Command), a, b, parameter.Duration.Format(float64(q.Work))))
+	return when(a != b, fmt.Sprintf("More cores: xbench predict%s -variant %s,%s -workload session-guarded/work=%s%s",
+		WithFlags(v.Run.Command), a, b, parameter.Duration.Format(float64(q.Work)),
+		when(q.Active > 0, fmt.Sprint("/active=", q.Active))))
 }
 
 // WithFlags returns the -with flags of a recorded command, each after a space.

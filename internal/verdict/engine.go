@@ -1,11 +1,11 @@
 package verdict
 
 import (
-	"cmp"
 	"time"
 
 	"xidlab/harness/result"
 	"xidlab/internal/oltp"
+	"xidlab/internal/oltp/cpuwork"
 )
 
 // cpuMetric is the CPU time of the whole process for each commit, in ns. Failed attempts and the vacuum count.
@@ -38,6 +38,7 @@ const fewCPUs = 8
 type OpenQuestion struct {
 	Baseline, Challenger string
 	Work                 time.Duration
+	Active               int // idle transactions
 }
 
 // openQuestion returns nil unless the run, or one of its values, shows no clear lead over the baseline.
@@ -54,5 +55,18 @@ func (d *decider) openQuestion() *OpenQuestion {
 	if !d.WorkTies && (d.Choice.Outcome == FewSamples || !base.Tied || !d.Challenger.Tied) {
 		return nil
 	}
-	return &OpenQuestion{f.Over, f.Of, cmp.Or(time.Duration(f.Most(oltp.WorkKey)), TypicalWork)}
+	q := &OpenQuestion{f.Over, f.Of, time.Duration(f.Most(oltp.WorkKey)), 0}
+	if q.Work == 0 {
+		q.Work = TypicalWork
+		return q
+	}
+	for _, row := range f.Cases {
+		if _, ok := row.Param(oltp.WorkKey); ok {
+			q.Active = max(q.Active, int(Scope{Cases: []*result.Row{row}}.Most("active")))
+		}
+	}
+	for _, t := range d.CommitTimes { // the prediction has no store, so its work includes the store's time
+		q.Work = max(q.Work, min(time.Duration(t.Ns).Round(time.Microsecond), cpuwork.Most))
+	}
+	return q
 }
