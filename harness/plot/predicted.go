@@ -41,28 +41,19 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 			predicted: true, columns: 1, panels: []panel{{}},
 		}
 		machines := scaling.Machines(p, curves[0].Workload)
-		if len(machines) == 1 {
+		gaps := p.Gaps(curves[0].Workload)
+		if c.panels[0].lines = predictedLines(machines[0], looks); len(machines) == 1 {
 			c.subtitle += " (simulated " + p.Machine.Name + ")"
 		} else {
-			c.columns, c.panels = 2, make([]panel, len(machines))
+			c.caption[1] = strings.Join(f.PredictionCaveats(), " ")
+			gaps = c.addMachines(machines, looks)
 		}
 		if curves[0].Work > 0 {
-			c.title = scaling.Answer(machines)
-			c.subtitle += ". " + strings.TrimSuffix(scaling.Scope(machines), ".")
+			c.title = strings.TrimSuffix(scaling.Answer(machines), ".")
+			gaps = slices.Insert(gaps, 0, scaling.Scope(machines))
 		}
-		for i, m := range machines {
-			gaps := strings.Join(m.Gaps(curves[0].Workload), " ")
-			if len(machines) > 1 {
-				c.panels[i].title = m.Machine.Name
-			}
-			if i > 0 {
-				c.caption = append(c.caption,
-					fmt.Sprintf("The bands of %s are widened %v×.", m.Machine.Name, m.Machine.Band))
-			}
-			if gaps != "" { // a reader must not miss why a curve ends early
-				c.subtitle += ". " + strings.TrimPrefix(c.panels[i].title+": ", ": ") + strings.TrimSuffix(gaps, ".")
-			}
-			c.panels[i].lines = predictedLines(m, looks)
+		if len(gaps) > 0 { // a reader must not miss why a curve ends early
+			c.subtitle += ". " + strings.TrimSuffix(strings.Join(gaps, " "), ".")
 		}
 		most, labelled := float64(evidence.Longest(curves).Last().Cores), 0.0
 		for _, x := range xsOf(c.panels...) {
@@ -75,9 +66,28 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 	return charts
 }
 
+// addMachines gives each machine a panel. It returns a sentence for each reason why a curve ends early.
+func (c *Chart) addMachines(machines []scaling.Machine, looks map[string]look) (gaps []string) {
+	c.columns, c.panels = 2, nil
+	for _, m := range machines {
+		c.panels = append(c.panels, panel{title: m.Machine.Name, lines: predictedLines(m, looks)})
+		c.caption = append(c.caption, fmt.Sprintf("The bands of %s are widened %v×.", m.Machine.Name, m.Machine.Band))
+		for _, w := range m.Withheld {
+			gap := "Some curves end early: " + w.Reason + "."
+			if w.Workload == c.Workload && !slices.Contains(gaps, gap) {
+				gaps = append(gaps, gap)
+			}
+		}
+	}
+	return gaps
+}
+
 func predictedLines(m scaling.Machine, looks map[string]look) (lines []line) {
 	for _, curve := range m.Curves {
 		l := line{name: curve.Variant, remark: m.Remark(curve), look: looks[curve.Variant]}
+		if curve.Work > 0 && len(curve.Points) < len(evidence.Longest(m.Curves).Points) { // others may hide that end
+			l.remark += fmt.Sprintf(" (ends at %d)", curve.Last().Cores)
+		}
 		for _, pt := range curve.Points {
 			const mega = 1e6
 			l.points = append(l.points, point{x: float64(pt.Cores), y: pt.Rate / mega, lo: pt.Low / mega,

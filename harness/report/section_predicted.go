@@ -78,17 +78,19 @@ func (m *model) curves(s *Section, f *evidence.File) {
 		for _, sentence := range p.Gaps(curves[0].Workload) {
 			s.note(literal(sentence)) // the Markdown form has no captions
 		}
-		for _, other := range machines[1:] {
-			s.note(literal(strings.Join(slices.Insert(other.Gaps(curves[0].Workload), 0, other.Describe()), " ")))
-		}
 		// The section has said what the caption says.
 		s.add(&Figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: m.predictions[i], Command: again(f), machine: p.Describe()}, limitTable(p, curves))
+		for _, other := range machines[1:] {
+			s.note(literal(strings.Join(slices.Insert(other.Gaps(curves[0].Workload), 0, other.Describe()), " ")))
+			s.add(limitTable(other.Prediction, other.Curves))
+		}
 	}
 }
 
 func limitTable(p *evidence.Prediction, curves []evidence.Curve) *Table {
 	return tableOf(tabulate.Limits(p, curves),
-		"Predicted at the end of each curve: the cache line for which cores wait longest, and the share of their time.")
+		"Predicted on "+literal(p.Machine.Name)+" at the end of each curve: "+
+			"the cache line for which cores wait longest, and the share of their time.")
 }
 
 func validationTable(f *evidence.File) *Table {

@@ -29,7 +29,7 @@ func Answer(machines []Machine) string {
 	return format.Line(fmt.Sprintf("Predicted at %.4g %s: %s.", x, unit, strings.Join(clauses, "; ")))
 }
 
-// words completes a sentence about some variants, and gives their worst outcome on so many machines. s ends the verbs.
+// words completes a sentence about some variants, which ran on so many machines. s ends the verbs.
 func (r reach) words(s string, machines int) string {
 	on := func(names ...string) string {
 		if len(names) == machines {
@@ -44,6 +44,10 @@ func (r reach) words(s string, machines int) string {
 	if stops += format.Plural(r.to, "core") + on(r.stopsOn...); r.unsteady {
 		stops += " (unsteady)"
 	}
+	scales := "scale" + s + " to " + format.Plural(r.scales, "core")
+	if r.scales > r.to {
+		stops += ", but " + scales + on(r.scalesOn)
+	}
 	busy := "get" + s + " no figure beyond " + format.Plural(r.busy, "core") + on(r.busyOn)
 	switch {
 	case 0 < r.busy && r.busy < r.from:
@@ -53,7 +57,7 @@ func (r reach) words(s string, machines int) string {
 	case r.busy > 0:
 		return busy
 	case r.scales > 1:
-		return "scale" + s + " to " + format.Plural(r.scales, "core")
+		return scales
 	}
 	return "get" + s + " no answer"
 }
@@ -67,5 +71,5 @@ func Scope(machines []Machine) string {
 	return format.Line(fmt.Sprintf("This is simulated for %s on %s. "+
 		"Scaling stops where twice the cores give under %v× the throughput. "+
 		"The rest of your engine is assumed to scale perfectly, so any gain is an upper limit.",
-		machines[0].Curves[0].Workload, format.List(names, "and"), 1+leastYield))
+		machines[0].Curves[0].Workload, format.List(names, "and"), 2*leastShare))
 }

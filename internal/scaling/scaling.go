@@ -26,8 +26,8 @@ type Machine struct {
 	Curves []evidence.Curve
 }
 
-// leastYield is the share of the ideal gain that added cores must yield. Twice the cores must give 1.5 times the rate.
-const leastYield = 0.5
+// leastShare is the share of its rate that each core must keep. So twice the cores must give 1.5 times the rate.
+const leastShare = 0.75
 
 // A reach says how far a variant scales, over all machines. A number of cores is 0 if no machine has that outcome.
 type reach struct {
@@ -38,7 +38,8 @@ type reach struct {
 	busy   int // the fewest cores beyond which its locks are too busy for the model
 	busyOn string
 
-	scales int // the most cores up to which it scales without either
+	scales   int // the most cores up to which it scales without stopping
+	scalesOn string
 }
 
 // reachOf leaves out the machines that cannot run the variant.
@@ -52,13 +53,15 @@ func reachOf(variant string, machines []Machine) (r reach) {
 		tooBusy := slices.ContainsFunc(m.Withheld, func(w evidence.Withheld) bool {
 			return w.Variant == variant && w.Workload == c.Workload && w.From <= m.Machine.Validated.Cores
 		})
-		switch from, to, unsteady := stop(c.Points); {
-		case from > 0:
+		if from, to, unsteady := stop(c.Points); from > 0 {
 			r.from, r.to = min(cmp.Or(r.from, from), from), max(r.to, to)
 			r.stopsOn, r.unsteady = append(r.stopsOn, m.Machine.Name), r.unsteady || unsteady
-		case !tooBusy:
-			r.scales = max(r.scales, c.Last().Cores)
-		case r.busy == 0 || c.Last().Cores < r.busy:
+			continue
+		}
+		if c.Last().Cores > r.scales {
+			r.scales, r.scalesOn = c.Last().Cores, m.Machine.Name
+		}
+		if tooBusy && (r.busy == 0 || c.Last().Cores < r.busy) {
 			r.busy, r.busyOn = c.Last().Cores, m.Machine.Name
 		}
 	}
@@ -75,7 +78,7 @@ func stop(points []evidence.Point) (from, to int, unsteady bool) {
 			continue
 		}
 		base, before := points[half], points[i-1].Cores
-		if p.Rate/base.Rate-1 >= leastYield*(float64(p.Cores)/float64(base.Cores)-1) {
+		if p.Rate/float64(p.Cores) >= leastShare*base.Rate/float64(base.Cores) {
 			continue
 		}
 		if to = before; p.Cores > 2*before {

@@ -56,8 +56,8 @@ func TestAnswer(t *testing.T) {
 		"a: x 1=2 2=3":              "x scales to 2 cores",
 		"a: x 1=2 2=2.99":           "x stops scaling at 1 core",
 		"a: x 1=1 2=1 4=2 8=4":      "x stops scaling at 1 core",
-		"a: x 1=1 64=32":            "x stops scaling at 1 to 64 cores",
-		"a: x 1=1 64=33":            "x scales to 64 cores",
+		"a: x 1=1 64=47":            "x stops scaling at 1 to 64 cores",
+		"a: x 1=1 64=48":            "x scales to 64 cores",
 		"a: x 1=1 32=32 33=31":      "x scales to 33 cores",
 		"a: x 1=1 4=4 6=6 8=5":      "x stops scaling at 6 cores",
 		"a: x 1=1 2=2 4=2?":         "x stops scaling at 2 cores (unsteady)",
@@ -69,16 +69,21 @@ func TestAnswer(t *testing.T) {
 		"a: x 1=1 2=2 4=2 busy":     "x stops scaling at 2 cores",
 		"a: x 1=1 2=2 hypothetical": "x gets no answer",
 
-		"a: x 1=1 2=2 busy; y 1=1 2=2":                  "x gets no figure beyond 2 cores; y scales to 2 cores",
-		"a: x" + four + " | b: x" + eight + " 16=8":     "x stops scaling at 4 to 8 cores",
-		"a: x" + eight + " 16=8 | b: x" + four:          "x stops scaling at 4 to 8 cores",
-		"a: x" + eight + " | b: x" + four:               "x stops scaling at 4 cores on b",
+		"a: x 1=1 2=2 busy; y 1=1 2=2":              "x gets no figure beyond 2 cores; y scales to 2 cores",
+		"a: x" + four + " | b: x" + eight + " 16=8": "x stops scaling at 4 to 8 cores",
+		"a: x" + eight + " 16=8 | b: x" + four:      "x stops scaling at 4 to 8 cores",
+
+		"a: x" + eight + " | b: x" + four: "x stops scaling at 4 cores on b, but scales to 8 cores on a",
+
 		"a: x" + eight + " | b: x 1=1 2=2":              "x scales to 8 cores",
 		"a: x" + eight + " | b: x 1=1 2=1 hypothetical": "x scales to 8 cores",
 		"a: x" + eight + " | b: x 1=1 2=2 busy":         "x gets no figure beyond 2 cores on b",
 		"a: x 1=1 busy | b: x 1=1 2=2 busy":             "x gets no figure beyond 1 core on a",
-		"a: x" + eight + " busy | b: x" + four:          "x stops scaling at 4 cores on b",
-		"a: x 1=1 2=2 4=2? | b: x" + four:               "x stops scaling at 2 to 4 cores (unsteady)",
+
+		"a: x" + eight + " busy | b: x" + four: "x stops scaling at 4 cores on b, but scales to 8 cores on a",
+
+		"a: x 1=1 2=2 4=2? | b: x" + four: "x stops scaling at 2 to 4 cores (unsteady)",
+		"a: x 1=1 2=2 4=4 | b: x" + four:  "x stops scaling at 4 cores on b",
 
 		"a: x 1=1 2=2 busy | b: x" + four: "x stops scaling at 4 cores on b, and gets no figure beyond 2 cores on a",
 	} {

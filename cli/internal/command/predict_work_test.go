@@ -3,14 +3,17 @@ package command
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/render"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness/evidence"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/machine"
 	"xidlab/internal/test/testfile"
 )
 
@@ -29,18 +32,21 @@ func TestPredictionWithWorkBeginsWithItsAnswer(t *testing.T) {
 	if len(plots) != 1 || len(saved) != 1 {
 		t.Fatalf("saved %q and %q", plots, saved)
 	}
-	contains(t, testfile.Read(t, plots[0]), answer, ">lab<", ">epyc<", ">graviton2<", ">xeon<", "upper limit")
+	svg := testfile.Read(t, plots[0])
+	contains(t, svg, ">lab<", ">epyc<", ">graviton2<", ">xeon<")
+	words := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(svg, " "))
+	contains(t, strings.Join(words, " "), strings.TrimSuffix(answer, "."), "upper limit")
 	f, err := evidence.Load(saved[0])
 	if err != nil || len(f.Prediction.Others) != 3 || len(f.Prediction.Others[0].Withheld) != 0 {
 		t.Fatalf("%+v, %v", f, err)
 	}
 	succeed(t, strings.Fields(oneSample+"-variant rwmutex,epoch -workload txn -plots=false")...)
 	succeed(t, "report", "-o", "report.md")
-	contains(t, testfile.Read(t, "report.md"), answer, "upper limit", "Simulated machine: xeon")
+	contains(t, testfile.Read(t, "report.md"), answer, "upper limit", "Simulated machine: xeon", "Predicted on xeon")
 
-	out, _ = succeed(t, strings.Fields(line+"-save= -machine lab -cores 32")...)
+	out, _ = succeed(t, strings.Fields(line+"-save= -machine lab -cores 24")...)
 	out = strings.Join(strings.Fields(out), " ")
-	contains(t, out, "rwmutex stops scaling at 1 to 32 cores;", "work=20us on lab up to 32 cores.")
+	contains(t, out, "cores 1 2 4 8 16 24 band", "work=20us on lab up to 24 cores.")
 
 	for _, broken := range []string{`"others": [null,`, `"others": [{},`} {
 		text := strings.Replace(strings.Join(strings.Fields(testfile.Read(t, saved[0])), " "), `"others": [`, broken, 1)
@@ -49,6 +55,28 @@ func TestPredictionWithWorkBeginsWithItsAnswer(t *testing.T) {
 			t.Errorf("a file with %s has opened", broken)
 		}
 	}
+}
+
+func TestEachMachineShowsItsOwnFigures(t *testing.T) {
+	f := &evidence.File{}
+	for i, name := range []string{"first", "second"} {
+		p := &evidence.Prediction{Machine: evidence.Profile{Name: name, Levels: []machine.Level{{Cores: 2}}}}
+		rate := 11e6 * float64(i+1)
+		line := &evidence.HotLine{Field: name + ".mu", Waiting: 1}
+		p.Curves = []evidence.Curve{{Variant: "v", Workload: "w", Work: 1,
+			Points: []evidence.Point{{Cores: 1, Rate: rate, Low: rate, High: rate, Line: line}}}}
+		p.Withheld = []evidence.Withheld{{Variant: "v", Workload: "w", From: 2, Reason: "the " + name + " reason"}}
+		if f.Prediction == nil {
+			f.Prediction = p
+		} else {
+			f.Prediction.Others = append(f.Prediction.Others, p)
+		}
+	}
+	var out strings.Builder
+	render.Prediction(&out, f)
+	first, second, _ := strings.Cut(strings.Join(strings.Fields(out.String()), " "), "Simulated machine: second")
+	contains(t, first, "v 11 ", "the first reason", "first.mu")
+	contains(t, second, "v 22 ", "the second reason", "second.mu")
 }
 
 func TestWorkInEachCommand(t *testing.T) {

@@ -66,3 +66,14 @@ func TestCalibrationKnowsTheWork(t *testing.T) {
 		t.Errorf("%+v, %v", trial, err)
 	}
 }
+
+func TestTheWorkLimitsTheBand(t *testing.T) {
+	s := Settings{Machine: profile(t, "xeon"), Seed: 1, Seeds: 1, Length: 1}
+	s.Machine.Costs.Op, s.Machine.Band = 1, 2 // a core does a million units in a second
+	for work, want := range map[time.Duration]float64{100: 8e6, 800: 5e6, 1001: 4e6} {
+		p, err := Sweep(t.Context(), formula, s, []string{"ops"}, []Workload{{Name: "w", Work: work}}, []int{4})
+		if err != nil || p.Curves[0].Last().High != want || p.Curves[0].Last().Low != 2e6 {
+			t.Errorf("with %v: %+v, %v", work, p.Curves, err)
+		}
+	}
+}

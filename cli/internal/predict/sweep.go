@@ -95,7 +95,11 @@ func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job
 			break
 		}
 		c.Hypothetical = c.Hypothetical || p.Machine.NoCounter && seeds[0].Readings > 0
-		c.Points = append(c.Points, point(cores, p.Machine.Band, seeds))
+		pt := point(cores, p.Machine.Band, seeds)
+		if w.Work > 0 { // no manager can be faster than the work alone
+			pt.High = min(pt.High, max(pt.Rate, float64(cores)/w.Work.Seconds()))
+		}
+		c.Points = append(c.Points, pt)
 	}
 	if len(c.Points) > 0 {
 		p.Curves = append(p.Curves, c)

@@ -24,8 +24,7 @@ func Prediction(w io.Writer, f *evidence.File) {
 	fmt.Fprint(w, format.Paragraph("", 2, "PREDICTED, not measured. "+p.Describe()))
 	for _, curves := range p.Workloads() {
 		rates(w, p, curves)
-		limits(w, p, curves)
-		if x, ok := p.Crossover(curves); ok {
+		if x, ok := p.Crossover(curves); ok && curves[0].Work == 0 {
 			fmt.Fprint(w, format.Paragraph("", 2, x.Sentence(func(name string) string { return name })))
 		}
 	}
@@ -66,6 +65,7 @@ func rates(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
 	for _, sentence := range p.Gaps(curves[0].Workload) {
 		fmt.Fprint(w, format.Paragraph("", 2, sentence))
 	}
+	limits(w, p, curves)
 }
 
 func limits(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {

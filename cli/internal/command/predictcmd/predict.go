@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"math/bits"
 	"runtime"
 	"slices"
 	"strconv"
@@ -195,8 +196,9 @@ func sweep(ctx context.Context, inv *base.Invocation, f *predictFlags, s predict
 		return exit.UsageError(err)
 	}
 	withWork := slices.DeleteFunc(slices.Clone(workloads), func(w predict.Workload) bool { return w.Work == 0 })
-	if f.Work = len(withWork) > 0; f.Work { // scaling is relative to one core
-		cores = slices.Compact(slices.Insert(cores, 0, 1))
+	f.Work = len(withWork) > 0
+	for f.Work && cores[0] > 1 { // a design may stop scaling before the first of -cores
+		cores = slices.Insert(cores, 0, 1<<(bits.Len(uint(cores[0]-1))-1))
 	}
 	file, err := newPrediction(inv, f, evidence.KindPrediction)
 	if err != nil {
