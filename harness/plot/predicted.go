@@ -86,7 +86,7 @@ func predictedLines(m scaling.Machine, looks map[string]look) (lines []line) {
 	for _, curve := range m.Curves {
 		l := line{name: curve.Variant, remark: m.Remark(curve), look: looks[curve.Variant]}
 		if curve.Work > 0 && len(curve.Points) < len(evidence.Longest(m.Curves).Points) { // others may hide that end
-			l.remark += fmt.Sprintf(" (ends at %d)", curve.Last().Cores)
+			l.remark += fmt.Sprintf(" (to %d on %s)", curve.Last().Cores, m.Machine.Name)
 		}
 		for _, pt := range curve.Points {
 			const mega = 1e6

@@ -27,7 +27,7 @@ func TestEachPanelHasItsMachinesCurves(t *testing.T) {
 	if len(c.panels) != 3 || strings.Count(c.subtitle, "it is busy") != 1 || strings.Contains(c.subtitle, "elsewhere") {
 		t.Fatalf("%d panels below %s", len(c.panels), c.subtitle)
 	}
-	if lines := c.panels[2].lines; lines[0].remark != " (ends at 1)" || lines[1].remark != "" {
+	if lines := c.panels[2].lines; lines[0].remark != " (to 1 on c)" || lines[1].remark != "" {
 		t.Errorf("%+v", lines)
 	}
 	for i, pn := range c.panels {
