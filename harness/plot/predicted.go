@@ -42,7 +42,8 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 		}
 		machines := scaling.Machines(p, curves[0].Workload)
 		gaps := p.Gaps(curves[0].Workload)
-		if c.panels[0].lines = predictedLines(machines[0], looks); len(machines) == 1 {
+		if len(machines) == 1 {
+			c.panels[0].lines = predictedLines(machines[0], looks)
 			c.subtitle += " (simulated " + p.Machine.Name + ")"
 		} else {
 			c.caption[1] = strings.Join(f.PredictionCaveats(), " ")

@@ -18,6 +18,7 @@ import (
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/harness/workload"
 	"xidlab/internal/format"
 )
 
@@ -90,6 +91,10 @@ func validateRun(ctx context.Context, inv *base.Invocation, f *predictFlags, s p
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
+	f.Work = slices.ContainsFunc(run.Rows, func(row result.Row) bool {
+		mixes, err := workload.Find(row.FullName())
+		return err == nil && mixes[0].Work() > 0
+	})
 	sim, err := inv.Simulator(ctx, inv, &f.SimulatorFlags)
 	if err != nil {
 		return nil, err
