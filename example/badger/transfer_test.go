@@ -21,8 +21,8 @@ import (
 	"xidlab/harness/stats"
 )
 
-// The method of the prediction was chosen on the first four mixes, which are YCSB A and B. The others only test it.
-// The last two have many conflicts.
+// The method of the prediction was chosen on the first four mixes, which are YCSB A and B. The others test it.
+// The last two have many conflicts, and a miss on the last one is the reason why the runs alternate.
 var mixes = []mix{
 	{rows: 100_000, ops: 4, reads: 50, skew: 0.99, workers: runtime.GOMAXPROCS(0)},
 	{rows: 100_000, ops: 4, reads: 95, skew: 0.99, workers: runtime.GOMAXPROCS(0)},
