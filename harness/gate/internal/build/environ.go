@@ -12,10 +12,10 @@ import (
 
 // usersEnviron returns the environment that the user would have on this side.
 func (t *Tree) usersEnviron() []string {
-	if t.checkout != nil {
-		return t.checkout.Environ()
+	if t.environ == nil {
+		return os.Environ()
 	}
-	return os.Environ()
+	return t.environ()
 }
 
 // searchPath returns the side's GOBIN, the further folders, and those of PATH in env.
@@ -56,7 +56,7 @@ func (t *Tree) TestEnviron(dir string) []string {
 		env = append(env, "GOROOT="+t.goEnv.GOROOT)
 	}
 	// A benchmark may run the go command, which must find the base's workspace and files.
-	if t.checkout != nil && filepath.IsAbs(os.Getenv("GOWORK")) {
+	if filepath.IsAbs(os.Getenv("GOWORK")) {
 		env = append(env, "GOWORK="+t.goEnv.GOWORK)
 	}
 	if user := len(gotool.ParseFlags(t.goEnv.GOFLAGS)); user > 0 { // Config.Tags follows the user's flags

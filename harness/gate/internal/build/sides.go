@@ -75,6 +75,7 @@ func Prepare(ctx context.Context, cfg Config) (*Sides, error) {
 			base.Hint = ownBenchmarks
 		}
 		s.Trees[Base], work.top = base, host.Resolved(c.Work)
+		base.environ, work.environ = c.Environ, c.WorkEnviron
 	}
 	for _, t := range s.Trees {
 		if err := os.MkdirAll(t.goBin(), 0o777); err != nil {

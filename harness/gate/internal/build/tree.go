@@ -32,6 +32,8 @@ type Tree struct {
 	checkout *checkout.Base // nil for the working tree
 	scratch  string         // the side's folder for tools, overlays and binaries
 
+	environ func() []string // see usersEnviron; nil in a self-test
+
 	goEnv        goEnv
 	cgoSettings  []string          // of the working tree, as variables
 	flags        gotool.Flags      // GOFLAGS of this side

@@ -18,11 +18,20 @@ var unrelocated = regexp.MustCompile(`^(_|PWD|OLDPWD|HOME|TMPDIR|XDG_(CACHE|STAT
 
 // Environ returns the environment that the user would have in the base. A path into the working tree
 // leads into the base, as DATA=$PWD/data would there, unless [Base.ShareIgnored] has kept it.
-func (c *Base) Environ() []string { return c.environ(c.RelocateText) }
+func (c *Base) Environ() []string { return c.environ(c.RelocateText, c.relocateAll) }
+
+// WorkEnviron returns the same variables with the working tree's paths. Any other difference could look like a
+// regression, because a benchmark allocates for each variable and each folder of PATH when it starts a process.
+func (c *Base) WorkEnviron() []string {
+	if !host.Exists(filepath.Join(c.Work, ".git")) { // git finds the repository only through the user's variables
+		return os.Environ()
+	}
+	return c.environ(strings.Clone, strings.Clone)
+}
 
 // SetupEnviron returns the environment of a set-up command in the base. Even a path that the base
 // lacks leads there, because the command may create it and must not write to the working tree.
-func (c *Base) SetupEnviron() []string { return c.environ(c.relocateAll) }
+func (c *Base) SetupEnviron() []string { return c.environ(c.relocateAll, c.relocateAll) }
 
 func (c *Base) relocateAll(text string) string {
 	return c.replacePaths(text, func(string) bool { return true })
@@ -34,16 +43,19 @@ func (c *Base) variables() []string {
 	return append(slices.DeleteFunc(os.Environ(), selectsRepository), settings...)
 }
 
-func (c *Base) environ(relocate func(value string) string) (env []string) {
+func (c *Base) environ(relocate, relocateFolder func(string) string) (env []string) {
 	for _, variable := range c.variables() {
 		switch name, value, _ := strings.Cut(variable, "="); {
 		case name == "PATH", name == "Path" && runtime.GOOS == "windows":
 			// The working tree's folders follow the base's, for tools that git ignores.
 			var folders []string
 			for _, folder := range filepath.SplitList(value) {
-				folders = append(folders, c.relocateAll(folder), folder)
+				if c.relocateAll(folder) != folder {
+					folders = append(folders, relocateFolder(folder))
+				}
+				folders = append(folders, folder)
 			}
-			variable = "PATH=" + strings.Join(slices.Compact(folders), string(filepath.ListSeparator))
+			variable = "PATH=" + strings.Join(folders, string(filepath.ListSeparator))
 		case !unrelocated.MatchString(name):
 			variable = name + "=" + relocate(value)
 		}
