@@ -74,13 +74,14 @@
 // interface, or reflection can derive it from such a type. They always count with Go 1.20, or if a linked package
 // finds types by their names, as reflect2 does.
 //
-// A benchmark that can start a process reaches what all tests, examples and benchmarks of its package reach, because it
-// may start its own binary. The gate does not follow a program that a benchmark builds itself, or a process that is
-// started from C or by a raw system call.
+// A benchmark that can start a process counts as changed, because it may build and run any program of the repository.
+// That holds for equal binaries too, unless the working tree is committed and only Markdown files have changed. The
+// gate does not see a process that is started from C or by a raw system call.
 //
 // The gate measures all benchmarks of a package in these cases:
 //
-//   - An initializer or TestMain reaches the change, or the packages are initialized in another order.
+//   - An initializer or TestMain reaches the change or can start a process.
+//   - The packages are initialized in another order.
 //   - Assembly, C, an embedded file, the default GODEBUG or a dependency has changed. A newly linked package of the
 //     standard library counts as a dependency.
 //   - A package with cgo has changed, or imports one that has.

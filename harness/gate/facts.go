@@ -11,7 +11,8 @@ import (
 type packageFacts struct {
 	units      benchout.Units
 	identical  bool                    // its binaries and testdata are equal
-	change     *reach.Change           // between its binaries; nil if they are equal, or were not compared
+	mayRun     bool                    // it is identical, but may run a changed program as a process
+	change     *reach.Change           // between its binaries; nil if they were not compared
 	goroutines map[string]goroutineUse // by benchmark function; nil before a trace
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"xidlab/harness/gate/internal/checkout"
 	"xidlab/internal/format"
 )
 
@@ -32,26 +33,29 @@ func (e *Experiment) markIdentical(ctx context.Context) error {
 	case len(data) > 0 && !e.ReadsNoFiles:
 		e.unequalData = "they may read a changed file: " + format.First(data, 3)
 	}
+	sources := e.Dirty > 0 || len(slices.DeleteFunc(slices.Clone(e.base.Changed), checkout.IsDocument)) > 0
 	for _, p := range e.sides.Pairs {
 		identical, err := e.sides.Equal(ctx, p, e.First[0])
 		if err != nil {
 			return err
 		}
 		e.facts(p.Path).identical = identical
+		e.facts(p.Path).mayRun = identical && p.StartsProcesses && sources && !e.ReadsNoFiles && e.unequalData == ""
 	}
 	return nil
 }
 
-// markUnreached compares the symbols of the other packages, which takes a second compilation. If the data may differ,
-// that only orders the benchmarks, so it is left out when the budget is enough for all.
+// markUnreached compares the symbols of the other packages and of those that may run a changed program, which takes a
+// second compilation. If the data may differ, that only orders the benchmarks, so it is left out when the budget is
+// enough for all.
 func (e *Experiment) markUnreached(ctx context.Context) error {
-	if !e.Reach || !e.Identity || e.Base == "" || e.unequalData != "" && e.affordable(2*e.listedRound()) {
+	if !e.Identity || e.Base == "" || e.unequalData != "" && e.affordable(2*e.listedRound()) {
 		return nil
 	}
 	var pairs []string
 	for _, g := range e.groups {
-		pkg := g.pkg.Path
-		if !e.facts(pkg).identical && slices.ContainsFunc(g.candidates, (*candidate).compared) &&
+		pkg, f := g.pkg.Path, e.facts(g.pkg.Path)
+		if (e.Reach && !f.identical || f.mayRun) && slices.ContainsFunc(g.candidates, (*candidate).compared) &&
 			!slices.Contains(pairs, pkg) {
 			pairs = append(pairs, pkg)
 		}
@@ -70,7 +74,7 @@ func (e *Experiment) markUnreached(ctx context.Context) error {
 func (e *Experiment) excuse(g *group) {
 	f := e.facts(g.pkg.Path)
 	for _, c := range g.candidates {
-		itself, initialization := !f.identical, false
+		itself, initialization := !f.identical || f.mayRun, false
 		if f.change != nil {
 			itself, initialization = f.change.Reaches(function(c.Bench), e.uncalled(c.Benchmark))
 		}
@@ -80,7 +84,7 @@ func (e *Experiment) excuse(g *group) {
 		case e.unequalData != "":
 			e.note(inFull + e.unequalData)
 		case initialization:
-			e.note(inFull + "an initializer or TestMain reaches the change")
+			e.note(inFull + "an initializer or TestMain reaches the change or can start a process")
 		default:
 			c.exposure = unaffected
 		}

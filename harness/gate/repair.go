@@ -28,8 +28,8 @@ func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure str
 	if e.Unchanged || unbuilt && (!compilerError.MatchString(failure) || p.Sides[A].Unloaded) {
 		return "", nil
 	}
-	if e.facts(c.Package).identical && !slices.ContainsFunc(e.base.Changed, checkout.MayBeData) { // nothing can have repaired it
-		return "", nil
+	if f := e.facts(c.Package); f.identical && !f.mayRun && !slices.ContainsFunc(e.base.Changed, checkout.MayBeData) {
+		return "", nil // nothing can have repaired it
 	}
 	if file, err := e.lackedFile(ctx, c.Benchmark, failure); err != nil {
 		return "", err

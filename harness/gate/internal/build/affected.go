@@ -15,9 +15,9 @@ import (
 )
 
 // affected returns the packages of each side's test binary that have changed or can start a process, or that can refer
-// to such a package.
+// to such a package. In equal binaries, only the calls that start a process matter, and one side shows those.
 func (s *Sides) affected(p *Pair) (packages [2][]string, err error) {
-	if err := s.sameSettings(p); err != nil {
+	if err := s.sameSettings(p); err != nil && !p.equal {
 		return packages, err
 	}
 	linked := [2]map[string]*listedPackage{s.Trees[Base].linkedInto(p.Path), s.Trees[Work].linkedInto(p.Path)}
@@ -47,7 +47,7 @@ func (s *Sides) affected(p *Pair) (packages [2][]string, err error) {
 			edited = edited || changed
 		}
 	}
-	if !edited {
+	if !edited && !p.equal {
 		return packages, errors.New("the binaries differ although their sources are equal")
 	}
 	if !slices.Equal(initOrder(linked[Base], linked[Work]), initOrder(linked[Work], linked[Base])) {
@@ -58,10 +58,11 @@ func (s *Sides) affected(p *Pair) (packages [2][]string, err error) {
 	for side := range linked {
 		for _, path := range slices.Sorted(maps.Keys(linked[side])) {
 			pkg := linked[side][path]
-			if !isSeed(path) && !slices.ContainsFunc(pkg.Deps, isSeed) {
+			if p.equal && side == Base || !isSeed(path) && !slices.ContainsFunc(pkg.Deps, isSeed) {
 				continue
 			}
-			if len(pkg.CgoFiles)+len(pkg.SwigFiles)+len(pkg.SwigCXXFiles) > 0 { // no listing has the calls from C
+			// No listing has the calls from C.
+			if !p.equal && len(pkg.CgoFiles)+len(pkg.SwigFiles)+len(pkg.SwigCXXFiles) > 0 {
 				return packages, fmt.Errorf("%s uses cgo", plain(path))
 			}
 			packages[side] = append(packages[side], path)

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -134,11 +135,12 @@ func (s *Sides) Equal(ctx context.Context, p Pair, layout uint64) (bool, error) 
 		}
 		sums[side] = h.Sum64()
 	}
+	s.Pair(p.Path).equal = sums[Base] == sums[Work]
 	return sums[Base] == sums[Work], nil
 }
 
 // Hash writes the binaries of a link order, the testdata folders, the changed data files and the
-// installed tools to h.
+// installed tools to h. Every changed file counts as data if a process could build a program from it.
 func (s *Sides) Hash(h io.Writer, layout uint64) error {
 	for _, p := range s.Pairs {
 		for side, pkg := range p.Sides {
@@ -151,8 +153,9 @@ func (s *Sides) Hash(h io.Writer, layout uint64) error {
 		}
 	}
 	if c := s.Checkout; c != nil {
+		starts := slices.ContainsFunc(s.Pairs, func(p Pair) bool { return p.StartsProcesses })
 		for _, file := range c.Changed {
-			if checkout.MayBeData(file) {
+			if checkout.MayBeData(file) || starts && !checkout.IsDocument(file) {
 				fmt.Fprintln(h, file, host.HashFile(h, filepath.Join(c.Work, file)) == nil) // it may be gone
 			}
 		}

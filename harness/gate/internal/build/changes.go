@@ -12,8 +12,8 @@ import (
 	"xidlab/harness/gate/internal/reach"
 )
 
-// Changes compares the compiled symbols of pairs whose binaries differ. The result lacks each pair in which the symbols
-// might not show the whole change, and a note gives the reason.
+// Changes compares the compiled symbols of some pairs. The result lacks each pair in which the symbols might not show
+// the whole change, and a note gives the reason.
 func (s *Sides) Changes(ctx context.Context, pairs []string) (map[string]*reach.Change, error) {
 	const unknown = "benchmarks are measured whether or not they reach the change, because "
 	affected := map[string][2][]string{}
@@ -50,6 +50,9 @@ func (s *Sides) Changes(ctx context.Context, pairs []string) (map[string]*reach.
 			continue
 		}
 		for pair := range batch {
+			if s.Pair(pair).equal {
+				listings[Base][pair] = listings[Work][pair]
+			}
 			changes[pair] = reach.Compare(pair, [2]reach.Listing{listings[Base][pair], listings[Work][pair]})
 			for _, pkg := range s.Trees[Work].linkedInto(pair) {
 				changes[pair].AllMethods = changes[pair].AllMethods || pkg.facts.listsTypes
@@ -62,9 +65,12 @@ func (s *Sides) Changes(ctx context.Context, pairs []string) (map[string]*reach.
 // listings compiles one side's affected packages again, and returns the listing of each pair.
 func (t *Tree) listings(ctx context.Context, affected map[string][2][]string, side int, needsPaths bool) (
 	map[string]reach.Listing, error) {
-	var flags []string
+	var flags, pairs []string
 	const list = "=-S -dwarf=false"
 	for pair, packages := range affected {
+		if len(packages[side]) > 0 {
+			pairs = append(pairs, pair)
+		}
 		flags = append(flags, "-gcflags="+pair+list) // external tests inherit them, even if the package has no file
 		for _, path := range packages[side] {
 			flags = append(flags, "-gcflags="+plain(path)+list)
@@ -73,12 +79,15 @@ func (t *Tree) listings(ctx context.Context, affected map[string][2][]string, si
 			}
 		}
 	}
+	if len(pairs) == 0 {
+		return map[string]reach.Listing{}, nil
+	}
 	if !needsPaths {
 		flags = append(flags, "-trimpath")
 	}
 	slices.Sort(flags)
 	cmd := t.goCommand(ctx, slices.Concat(strings.Fields("list -export -test -buildvcs=false -v=false -x=false"),
-		slices.Compact(flags), slices.Sorted(maps.Keys(affected)))...)
+		slices.Compact(flags), slices.Sorted(slices.Values(pairs)))...)
 	log, err := cmd.StderrPipe()
 	if err == nil {
 		err = cmd.Start()

@@ -239,7 +239,7 @@ var static, later = []interface{}{(*T)(nil)}, func() { fmt.Println(table[0]) }
 	}
 }
 
-func TestAChildProcessReachesAllTests(t *testing.T) {
+func TestAChildProcessReachesEveryChange(t *testing.T) {
 	testsize.Compiles(t)
 	const benchmarks = `package p
 import ("fmt"; "net/http"; "net/http/cgi"; "os"; "os/exec"; "testing"; "dep"; "dep/low"; "m/helper")
@@ -259,7 +259,7 @@ func BenchmarkOrdinary(b *testing.B) { fmt.Println(exec.LookPath(os.Args[0])); b
 		{"example", "Example()", "", all},
 		{"fuzz", "FuzzServer(*testing.F)", "", all},
 		{"benchmark", "BenchmarkServer(*testing.B)", "", all + "Server"},
-		{"unused", "unused()", "", ""},
+		{"unused", "unused()", "", all},
 		{"main", "TestServer(*testing.T)", "func TestMain(m *testing.M) { dep.Restart(); m.Run() }", "init"},
 	}
 	const restart = "\nimport (\"os\"; \"os/exec\")\n//go:noinline\nfunc Restart() { exec.Command(os.Args[0]).Run() }\n"

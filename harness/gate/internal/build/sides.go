@@ -53,7 +53,10 @@ type Pair struct {
 	Sides  [2]Package
 	Linked map[string]bool // the repository's folders whose packages either side links
 
+	StartsProcesses bool // a linked package outside the standard library can start one
+
 	sources [2]uint64 // a checksum of the Go files that each side links
+	equal   bool      // [Sides.Equal] has found its binaries equal
 }
 
 // Prepare sets both sides up and pairs their packages. It builds nothing yet.

@@ -29,7 +29,7 @@ type symbol struct {
 // complete, and stands for the type in an interface.
 const boxed = "boxed "
 
-// childProcess names a symbol that implies all tests, examples, fuzz targets and benchmarks.
+// childProcess names a symbol that always differs between the sides.
 const childProcess = "child process"
 
 var (

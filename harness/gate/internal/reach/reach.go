@@ -20,8 +20,8 @@
 // reaches them. The rest of a descriptor always counts, because allocation, maps and the Go GC read it. A package that
 // reads the runtime's list of types can convert any of them, so the caller must set [Change.AllMethods] for it.
 //
-// Code that can start a process may start its own test binary, with any flags. So it reaches what all tests, examples,
-// fuzz targets and benchmarks reach.
+// Code that can start a process may build and run any program of the repository, or start its own test binary with
+// other flags. So it counts as reaching the change.
 //
 // Addresses are not compared. A change can still move a variable next to a contended one.
 package reach
@@ -82,18 +82,6 @@ func (c *Change) declared(function string) []string {
 	return []string{qualified(c.pkg, function), qualified(c.pkg+"_test", function)}
 }
 
-// tests returns the functions that the flags of a test binary can select. The go command also finds them by prefix.
-func (c *Change) tests(p program) (names []string) {
-	prefixes := slices.Concat(c.declared("Test"), c.declared("Example"), c.declared("Fuzz"), c.declared("Benchmark"))
-	for name := range p {
-		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
 func (c *Change) leavingOut(uncalled []string) *comparison {
 	key := strings.Join(uncalled, " ")
 	if x := c.without[key]; x != nil {
@@ -118,7 +106,7 @@ func (c *Change) leavingOut(uncalled []string) *comparison {
 				}
 			}
 		}
-		x.sides[side][childProcess] = []*symbol{{implied: c.tests(x.sides[side])}}
+		x.sides[side][childProcess] = []*symbol{{sum: uint64(side)}}
 	}
 	x.roots = roots
 	x.initialization = x.differs(roots) || len(uncalledRoots) > 0 && c.leavingOut(nil).differs(uncalledRoots)
@@ -239,7 +227,7 @@ func (x *comparison) changed(roots []string) []string {
 		})
 		if !same && owner == p[1] {
 			inCode = append(inCode, owner)
-		} else if !same {
+		} else if !same && p[1] != childProcess {
 			inData = append(inData, owner)
 		}
 	}

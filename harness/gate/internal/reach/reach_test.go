@@ -129,6 +129,7 @@ m.BenchmarkX STEXT size=1 funcid=0x0
 m.(*T).M STEXT dupok size=2 funcid=0x17
 	rel 1+4 t=R_CALL m.T.M+0
 m.T.M STEXT size=3 funcid=0x0
+	rel 5+4 t=R_CALL os/exec.(*Cmd).Run+0
 	rel 1+4 t=R_CALL m.Near+0
 m.Near STEXT size=4 funcid=0x0
 	rel 1+4 t=R_PCREL m..stmp_1+0
