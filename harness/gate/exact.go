@@ -90,5 +90,5 @@ func (e Exact) String() string {
 	if !e.Exact {
 		about = "about "
 	}
-	return fmt.Sprintf("%s%v → %v %s", about, e.A, e.B, e.Unit)
+	return fmt.Sprintf("%s%s → %s %s", about, plain(e.A), plain(e.B), e.Unit)
 }

@@ -42,7 +42,8 @@ func (m Metric) String() string {
 		if value == nil {
 			return "no"
 		}
-		return strconv.FormatFloat(*value, 'g', 12, 64)
+		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(*value, 'g', 12, 64), 64) // hides the error of a median
+		return plain(rounded)
 	}
 	return fmt.Sprintf("%s → %s %s", text(m.A), text(m.B), m.Unit)
 }

@@ -75,3 +75,15 @@ func TestSamplesAreBenchmarkData(t *testing.T) {
 		t.Errorf("%v in\n%s", sums, &text)
 	}
 }
+
+func TestCountsHaveNoExponent(t *testing.T) {
+	for got, want := range map[string]string{
+		Exact{Unit: "B/op", A: 2007040, B: 3e21, Exact: true}.String():  "2007040 → 3000000000000000000000 B/op",
+		Metric{Unit: "q", A: new(0.00001), B: new(2e12)}.String():       "0.00001 → 2000000000000 q",
+		Metric{Unit: "q", A: new(median([]float64{0.1, 0.2}))}.String(): "0.15 → no q",
+	} {
+		if got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -203,10 +203,14 @@ func (c *cost) add(callee string, line int, value float64) {
 	c.byLine[callee][line] += value
 }
 
-// ShortName removes the import path and the type arguments.
+// lastElement matches the end of a symbol. A major version alone would not name the package.
+var lastElement = regexp.MustCompile(`([^/]*/v([2-9]|[1-9]\d+)(_test)?\.)?[^/]*$`)
+
+// ShortName removes the start of the import path and the type arguments. It restores the dots that the compiler has
+// escaped, as in yaml.v3.
 func ShortName(function string) string {
 	if from, to := strings.Index(function, "["), strings.LastIndex(function, "]"); 0 <= from && from < to {
 		function = function[:from] + function[to+1:]
 	}
-	return path.Base(function)
+	return strings.ReplaceAll(lastElement.FindString(function), "%2e", ".")
 }
