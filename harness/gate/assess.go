@@ -18,6 +18,8 @@ type finding struct {
 	causes  []string // see [Report]
 	status  LongStatus
 	needs   needs
+
+	paysOnce bool // it leaves out a cost that each process pays once
 }
 
 // An assessment combines the findings on one subject.
@@ -63,6 +65,8 @@ func (r Rule) assess(b *Subject, tolerance float64, final bool) Report {
 		out.Reason = fmt.Sprintf("%s slower, confirmed by all %d samples",
 			format.Percent(out.First.Slowdown), sliceCount*out.First.N)
 	}
+	out.onceX = a.onceX(out.First.Slowdown, xs)
+	xs = lowered(xs, out.onceX)
 	if b.Long.Length > 0 {
 		out.Long = LongReport{Tally: r.Tally(xs), Nanos: long.Nanos, Dropped: long.Dropped}
 	}
@@ -72,11 +76,14 @@ func (r Rule) assess(b *Subject, tolerance float64, final bool) Report {
 		steady.verdict = Fail
 	}
 	time := a.check(out, steady)
-	out.Long.TimeDiffers = time.status == LongDecided || time.status == LongDisputed
+	out.Long.TimeDiffers = time.status == LongDecided || time.status == LongDisputed || out.onceX > 0
 	findings := slices.Concat([]finding{time}, a.allocations(&out), a.metrics(&out))
 	out.combine(findings)
 	if out.Verdict != Undecided {
 		out.Long.conclude(b, out.Verdict, findings)
+	}
+	if out.onceX > 0 || slices.ContainsFunc(findings, func(f finding) bool { return f.paysOnce }) {
+		out.Notes = append(out.Notes, onceNote)
 	}
 	return out
 }
@@ -139,8 +146,10 @@ func (a assessment) allocations(out *Report) (findings []finding) {
 		if e.fails() {
 			f = finding{verdict: Fail, reason: e.String(), causes: []string{}}
 		}
-		if steady, _ := a.count(c, long); b.Long.enabled() && (e.fails() || steady.fails()) {
-			if f = countVote(e, steady, len(long)).settle(f, a.moreLong); f.status == LongDecided {
+		if whole, _ := a.count(c, long); b.Long.enabled() && (e.fails() || whole.fails()) {
+			steady := a.withoutOnce(e, whole)
+			f = countVote(e, steady, len(long)).settle(f, a.moreLong)
+			if f.paysOnce = steady != whole; f.paysOnce || f.status == LongDecided {
 				e = steady
 			}
 		}

@@ -58,12 +58,12 @@ func (e *Experiment) Result(s *State) *Result {
 // report returns the final report on b, which says if contention was not measured.
 func (e *Experiment) report(b *Subject) Report {
 	r := e.withDependence(e.Rule.final(b, e.AllocTolerance))
-	deciding := b.First
+	deciding := new(Report).clean(b.First)
 	if r.Long.TimeDiffers {
-		deciding = b.Long.Blocks
+		deciding = lowered(new(Report).clean(b.Long.Blocks), r.onceX)
 	}
 	if t, _, _, _ := r.deciding(); t.N > 0 {
-		r.Interval = new(interval(new(Report).clean(deciding)))
+		r.Interval = new(interval(deciding))
 	}
 	contradiction := contradictsIdentity
 	if !e.facts(b.Package).identical {

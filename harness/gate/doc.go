@@ -102,6 +102,10 @@
 // that takes at most a tenth of the budget. One long block upholds or refutes a FAIL of
 // allocations, even under external load; growth that only long samples show needs seven.
 //
+// The totals of short and long samples show which part of a growth each process pays only once. That part is left out
+// of the long samples if it is at least half of their growth, and if they have three times as many iterations. A time
+// or a custom metric that is twice as bad even in long samples counts in full.
+//
 // # Differences from go test
 //
 // The base is a clone in GOTMPDIR, TMPDIR, /tmp, /var/tmp or beside the working tree, whichever is the first

@@ -45,7 +45,7 @@ const (
 type LongReport struct {
 	Status LongStatus `json:"status,omitempty"` // empty if the short samples gave no verdict to check
 	Why    string     `json:"why,omitempty"`    // why the status is LongUnchecked
-	// TimeDiffers is set if they decide or dispute the verdict on the time, and not only on another metric.
+	// TimeDiffers is set if they decide, dispute or correct the finding on the time, and not only on another metric.
 	TimeDiffers bool `json:"time_differs,omitempty"`
 	Tally
 	Nanos   [2]float64 `json:"ns"`

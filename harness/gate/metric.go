@@ -137,9 +137,13 @@ func (a assessment) metric(unit Unit, short, long Metric) finding {
 	}
 	report := a.short(&Subject{First: first, Confirming: confirming})
 	report.Reason = map[Verdict]string{Fail: "worse: " + short.String(), Inconclusive: "undecided: " + short.String()}[report.Verdict]
-	v := a.rule.vote(report, new(Report).clean(steady))
+	xs := new(Report).clean(steady)
+	once := a.onceX(report.First.Slowdown, xs)
+	v := a.rule.vote(report, lowered(xs, once))
 	v.figures = longAndShort(long.String(), short.String())
-	return a.check(report, v)
+	f := a.check(report, v)
+	f.paysOnce = once > 0
+	return f
 }
 
 // asTimes returns blocks whose [Block.X] says how much worse a metric is on side B, so that the

@@ -1,0 +1,108 @@
+package gate
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+	"time"
+)
+
+// A short sample of these models has 30,000 iterations, and a long one up to a million.
+func TestOneTimeCosts(t *testing.T) {
+	total := func(once, each float64) func(n float64) float64 {
+		return func(n float64) float64 { return once + each*n }
+	}
+	every := func(period, cost float64) func(n float64) float64 { // the first iteration pays too
+		return func(n float64) float64 { return cost * math.Ceil(n/period) }
+	}
+	objects := func(base float64, more func(n float64) float64) model {
+		return func(side Side, n float64) Slice {
+			return Slice{Nanoseconds: 1000, Allocs: math.Floor(base + float64(side)*more(n)/n)}
+		}
+	}
+	metric := func(more func(n float64) float64) model {
+		return func(side Side, n float64) Slice {
+			return Slice{Nanoseconds: 1000, Metrics: plain(1000+float64(side)*more(n)/n) + " q"}
+		}
+	}
+	for name, c := range map[string]struct {
+		model model
+		noted bool
+		want  string // the verdict, the deciding slowdown and the counts
+	}{
+		"table":             {extraBytes(total(2.4e6, 0)), true, `PASS \+0.0 % \[\]`},
+		"huge table":        {extraBytes(total(1e9, 0)), true, `PASS \+0.0 % \[\]`},
+		"table and 2 bytes": {extraBytes(total(5.9e6, 2)), true, `FAIL \+0.0 % \[0 → 2 B/op\]`},
+		"table and a fraction": {func(side Side, n float64) Slice {
+			return Slice{Nanoseconds: 1000, Bytes: math.Floor(10.7 + float64(side)*2.4e6/n)}
+		}, true, `PASS \+0.0 % \[10 → 10 B/op\]`},
+		"table and 8 bytes":    {extraBytes(total(2.4e6, 8)), false, `FAIL`},
+		"huge table, 8 bytes":  {extraBytes(total(1e9, 8)), true, `FAIL \+0.0 % \[0 → 8 B/op\]`},
+		"periodic bytes":       {extraBytes(every(100_000, 2.4e6)), false, `FAIL`},
+		"bytes paid twice":     {extraBytes(every(600_000, 2.4e6)), false, `FAIL`},
+		"objects":              {objects(3, total(2.5e6, 0)), true, `PASS \+0.0 % \[3 → 3 allocs/op\]`},
+		"objects, and one":     {objects(3, total(2.5e6, 1)), true, `FAIL \+0.0 % \[3 → 4 allocs/op\]`},
+		"objects, tolerated":   {objects(200, total(9e6, 2)), true, `PASS \+0.0 % \[200 → 202 allocs/op\]`},
+		"objects, beyond that": {objects(200, total(9e6, 3)), true, `FAIL \+0.0 % \[200 → 203 allocs/op\]`},
+		"time":                 {extra(total(200e6, 0)), true, `PASS [+-]0.0 %`},
+		"time, and 3 %":        {extra(total(200e6, 30)), true, `PASS \+3.0 %`},
+		"time, and 12 %":       {extra(total(200e6, 120)), true, `FAIL \+12.0 %`},
+		"periodic time":        {extra(every(200_000, 40e6)), false, `FAIL`},
+		"time paid twice":      {extra(every(600_000, 60e6)), false, `FAIL`},
+		"most of the time":     {extra(total(600e6, 0)), false, `FAIL`},
+		"metric":               {metric(total(200e6, 0)), true, `PASS`},
+		"metric, and 12 %":     {metric(total(200e6, 120)), true, `FAIL`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg, s := modelled(1, 0, ample, c.model)
+			b := s.Subjects[0]
+			if cfg.tolerance = 0.01; c.model(A, 1).Metrics != "" {
+				b.Units = map[string]Unit{"q": {Better: Lower}}
+			}
+			finish(t, cfg, s)
+			r := (&Experiment{Options: Options{Rule: cfg.Rule, AllocTolerance: cfg.tolerance}}).report(b)
+			matches(t, fmt.Sprint(r.Verdict, " ", signed(r.slowdown()), " ", r.Exact), "^"+c.want)
+			if slices.Contains(r.Notes, onceNote) != c.noted || math.Abs(r.Interval[0]-r.slowdown()) > 1e-9 {
+				t.Errorf("notes %q, interval %v, %d long iterations", r.Notes, *r.Interval, b.Long.Iterations)
+			}
+		})
+	}
+}
+
+// Noise alone can make the growth of such samples differ by half.
+func TestSimilarSamplesShowNoOneTimeCost(t *testing.T) {
+	for long, want := range map[int]float64{0: 0, 10: 0, 29: 0, 30: 10} {
+		b := &Subject{Iterations: 10, Long: LongSamples{Iterations: long}}
+		if got := b.paidOnce(30, 10); got != want {
+			t.Errorf("with %d iterations, %v is paid once, want %v", long, got, want)
+		}
+	}
+}
+
+func TestOneTimeCostErrorRates(t *testing.T) {
+	for wrong, c := range map[Verdict]struct{ each, most float64 }{Fail: {0, MostFalse}, Pass: {120, MostLost}} {
+		runs, wrongs := 10**simulations, 0
+		for seed := range runs {
+			cfg, s := modelled(uint64(seed), 0.05, 5*time.Minute,
+				extra(func(n float64) float64 { return 200e6 + c.each*n }))
+			if finish(t, cfg, s)[0].Verdict == wrong {
+				wrongs++
+			}
+		}
+		if t.Logf("%d of %d runs %s", wrongs, runs, wrong); float64(wrongs) > c.most*float64(runs) {
+			t.Errorf("with %v ns more in each iteration, too many", c.each)
+		}
+	}
+}
+
+// The verdict must not depend on where package testing rounds a one-time cost down.
+func TestOneTimeCostsOfAnySize(t *testing.T) {
+	a := assessment{subject: &Subject{Iterations: 30_000, Long: LongSamples{Iterations: 1_000_000}}}
+	for once := 1e6; once < 2e7; once += 12_345 {
+		grown := func(n float64) Exact { return Exact{Unit: "allocs/op", B: math.Floor(once / n), Grew: true} }
+		if got := a.withoutOnce(grown(30_000), grown(1e6)); got.fails() || got.B != 0 {
+			t.Fatalf("%v objects that are allocated once count as %v", once, got)
+		}
+	}
+}
