@@ -50,9 +50,32 @@ default_branch_obstacle() {
 	fi
 }
 
+# first_parent prints the commit into which GitHub has merged the pull request for this run, if the checkout has it.
+first_parent() {
+	local merge
+	for merge in HEAD "${GITHUB_SHA:-HEAD}"; do
+		if [[ ${GATE_PULL_HEAD:-} ]] && includes HEAD "$merge" && exists "$merge^2" &&
+			includes "$merge^2" "$GATE_PULL_HEAD" && includes "$GATE_PULL_HEAD" "$merge^2"; then
+			git rev-parse "$merge^1"
+			return
+		fi
+	done
+}
+
+# outruns BASE PARENT succeeds if BASE is a branch that shares a commit with the checkout which PARENT lacks.
+outruns() {
+	local name shared
+	name=$(git rev-parse --verify --quiet --symbolic-full-name --end-of-options "$1")
+	[[ $1 != HEAD && $name =~ ^refs/(heads|remotes)/ ]] || return 1
+	for shared in $(git merge-base --all --end-of-options "$1" HEAD); do
+		includes "$2" "$shared" || return 0
+	done
+	return 1
+}
+
 # choose_base sets $base to what the gate compares with, or fails if that would be the checked-out commit itself.
 choose_base() {
-	local event_base=${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF} obstacle='' warning=''
+	local event_base=${GITHUB_BASE_REF:+origin/$GITHUB_BASE_REF} obstacle='' warning='' given=$base parent
 	case ${GITHUB_EVENT_NAME:-} in
 	merge_group) event_base=${GATE_QUEUE_BASE:-} ;;
 	push)
@@ -78,6 +101,14 @@ choose_base() {
 	[[ $base ]] || fail 2 "The input base has no default for this event. Give a branch or commit, such as HEAD^."
 	if ! exists "$base" && exists "origin/$base"; then
 		base=origin/$base
+	fi
+	# A branch can move after the event. Once it has the pull request, its merge base with the checkout has that too.
+	parent=$(first_parent)
+	if [[ $parent && -z $given && $(git merge-base --all "$base" HEAD 2>/dev/null) != "$parent" ]]; then
+		base=$parent
+	elif [[ $parent ]] && outruns "$base" "$parent"; then
+		annotate notice "The base $base now has commits of this pull request, so the gate compares with $parent."
+		base=$parent
 	fi
 	includes "$base" HEAD || return 0
 	if [[ ${GITHUB_EVENT_NAME:-} == push ]] && exists "$event_base" && ! includes "$event_base" HEAD &&

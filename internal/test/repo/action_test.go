@@ -114,11 +114,21 @@ func TestActionChoosesTheBase(t *testing.T) {
 		noMain    = "git update-ref -d refs/remotes/origin/main; "
 		unrelated = `git update-ref refs/remotes/origin/main "$(git -c user.name=x -c user.email=x@example.com \
 			commit-tree -m unrelated old^{tree})"; `
+
+		// The pull request "new" has the trial merge "trial" with "target". Afterwards, origin/main may move.
+		pulled = `commit() { git -c user.name=x -c user.email=x@example.com commit-tree new^{tree} "$@"; }
+			git tag target "$(commit -m target -p origin/main)"; git tag trial "$(commit -m trial -p target -p new)"
+			main() { git update-ref refs/remotes/origin/main "$1"; }; main target; git checkout -q trial
+			export GITHUB_BASE_REF=main GITHUB_SHA=$(git rev-parse trial); `
+		merged    = pulled + `main "$(commit -m merged -p target -p new)"; `
+		ofTarget  = `[0-9a-f]{40}`
+		hasPulled = `^::notice .*has commits of this pull request.*\n`
 	)
 	type with = map[string]string
 	pushed := func(before, base string) with {
 		return with{"before": before, "base": base, "repository.default_branch": "main"}
 	}
+	pull := func(base string) with { return with{"pull_request.head.sha": "new", "base": base} }
 	warns := func(cause string) string { return `::warning .*before the push, old\. .*` + cause + `.*\n` }
 	gates := func(base string) string { return `\["gate" "-base=` + base + `" "-pkg=./..."\]` }
 	for _, c := range []struct {
@@ -132,6 +142,22 @@ func TestActionChoosesTheBase(t *testing.T) {
 		{"pull_request", with{"base": "main"}, "git branch main old; ", 0, "^" + gates("main")},
 		{"pull_request", with{"before": "old"}, "GITHUB_BASE_REF=main ", 0, "^" + gates("origin/main")},
 		{"pull_request", with{"before": "old"}, onMain + "GITHUB_BASE_REF=main ", 2, itself},
+		{"pull_request", pull(""), pulled, 0, "^" + gates("origin/main")},
+		{"pull_request", pull(""), pulled + `main "$(commit -m later -p target)"; `, 0, "^" + gates("origin/main")},
+		{"pull_request", pull(""), merged, 0, "^" + gates(ofTarget)},
+		{"pull_request", pull(""), pulled + "main trial; ", 0, "^" + gates(ofTarget)},
+		{"pull_request", pull(""), pulled + "main old; ", 0, "^" + gates(ofTarget)},
+		{"pull_request", pull(""), pulled + noMain, 0, "^" + gates(ofTarget)},
+		{"pull_request", pull(""), merged + `git checkout -q "$(commit -m step -p trial)"; `, 0, "^" + gates(ofTarget)},
+		{"pull_request", pull(""), merged + "git checkout -q new; ", 2, itself},
+		{"pull_request", with{"pull_request.head.sha": "trial"}, merged, 0, "^" + gates("origin/main")},
+		{"pull_request", pull("main"), pulled, 0, "^" + gates("origin/main")},
+		{"pull_request", pull("main"), pulled + "main old; ", 0, "^" + gates("origin/main")},
+		{"pull_request", pull("main"), merged, 0, hasPulled + gates(ofTarget)},
+		{"pull_request", pull("main"), pulled + "main new; ", 0, hasPulled + gates(ofTarget)},
+		{"pull_request", pull("new"), merged, 0, "^" + gates("new")},
+		{"pull_request", pull("HEAD"), merged + "git checkout -qb own; echo >file; ",
+			0, `^::warning .*uncommitted.*\n` + gates("HEAD")},
 		{"merge_group", with{"merge_group.base_sha": "old"}, "", 0, "^" + gates("old")},
 		{"push", with{"before": "old"}, "", 0, "^" + gates("old")},
 		{"push", with{"before": "old", "base": "main"}, onMain, 0, `^::notice .*\n` + gates("old")},
@@ -166,8 +192,11 @@ func TestActionChoosesTheBase(t *testing.T) {
 	} {
 		command, env := actionStep(t, c.inputs)
 		s := shell{t, t.TempDir(), append(env, "GITHUB_ACTION_PATH="+action, "RUNNER_TEMP="+t.TempDir(),
-			"GITHUB_EVENT_NAME="+c.event, "GITHUB_BASE_REF=", "GITHUB_REF=", "GOPROXY=off", "CODE=0")}
-		s.expect(clone+c.before+command, c.code, c.output)
+			"GITHUB_EVENT_NAME="+c.event, "GITHUB_BASE_REF=", "GITHUB_REF=", "GITHUB_SHA=", "GOPROXY=off", "CODE=0")}
+		out := s.expect(clone+c.before+command, c.code, c.output)
+		if commit := regexp.MustCompile(`-base=(` + ofTarget + `)`).FindStringSubmatch(out); commit != nil {
+			s.expect("git rev-parse target", 0, commit[1])
+		}
 	}
 }
 
