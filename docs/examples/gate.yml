@@ -19,7 +19,7 @@ concurrency:
 jobs:
   gate:
     runs-on: ubuntu-latest
-    timeout-minutes: 15
+    timeout-minutes: 20
     steps:
       - uses: actions/checkout@v7
         with:
@@ -27,9 +27,10 @@ jobs:
           persist-credentials: false # a private repository needs true with lfs or a partial clone
       - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: stable # the go line of a library is only its minimum, and the action needs 1.20
       - uses: OWNER/xidlab@REF
         id: gate
+        timeout-minutes: 15 # this fails the step, whereas the job's limit would cancel the comment too
         with:
           packages: ./...
           fail-on-inconclusive: false # an INCONCLUSIVE run succeeds with a warning
@@ -46,7 +47,8 @@ jobs:
             profiles
           if-no-files-found: ignore
       - name: Comment
-        if: always() && github.event_name == 'pull_request' # a run without a verdict also replaces an older PASS
+        # A run without a verdict also replaces an older PASS, unless it was cancelled.
+        if: ${{ !cancelled() && github.event_name == 'pull_request' }}
         shell: bash
         env:
           GH_TOKEN: ${{ github.token }}

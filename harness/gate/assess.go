@@ -18,8 +18,6 @@ type finding struct {
 	causes  []string // see [Report]
 	status  LongStatus
 	needs   needs
-
-	paysOnce bool // it leaves out a cost that each process pays once
 }
 
 // An assessment combines the findings on one subject.
@@ -65,8 +63,7 @@ func (r Rule) assess(b *Subject, tolerance float64, final bool) Report {
 		out.Reason = fmt.Sprintf("%s slower, confirmed by all %d samples",
 			format.Percent(out.First.Slowdown), sliceCount*out.First.N)
 	}
-	out.onceX = a.onceX(out.First.Slowdown, xs)
-	xs = lowered(xs, out.onceX)
+	corrected := a.removeOnce(&out, out.First, xs)
 	if b.Long.Length > 0 {
 		out.Long = LongReport{Tally: r.Tally(xs), Nanos: long.Nanos, Dropped: long.Dropped}
 	}
@@ -76,14 +73,11 @@ func (r Rule) assess(b *Subject, tolerance float64, final bool) Report {
 		steady.verdict = Fail
 	}
 	time := a.check(out, steady)
-	out.Long.TimeDiffers = time.status == LongDecided || time.status == LongDisputed || out.onceX > 0
+	out.Long.TimeDiffers, out.long = time.status == LongDecided || time.status == LongDisputed || corrected, xs
 	findings := slices.Concat([]finding{time}, a.allocations(&out), a.metrics(&out))
 	out.combine(findings)
 	if out.Verdict != Undecided {
 		out.Long.conclude(b, out.Verdict, findings)
-	}
-	if out.onceX > 0 || slices.ContainsFunc(findings, func(f finding) bool { return f.paysOnce }) {
-		out.Notes = append(out.Notes, onceNote)
 	}
 	return out
 }
@@ -147,9 +141,8 @@ func (a assessment) allocations(out *Report) (findings []finding) {
 			f = finding{verdict: Fail, reason: e.String(), causes: []string{}}
 		}
 		if whole, _ := a.count(c, long); b.Long.enabled() && (e.fails() || whole.fails()) {
-			steady := a.withoutOnce(e, whole)
-			f = countVote(e, steady, len(long)).settle(f, a.moreLong)
-			if f.paysOnce = steady != whole; f.paysOnce || f.status == LongDecided {
+			steady := a.withoutOnce(out, e, whole)
+			if f = countVote(e, steady, len(long)).settle(f, a.moreLong); f.status == LongDecided || steady != whole {
 				e = steady
 			}
 		}

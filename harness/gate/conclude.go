@@ -16,7 +16,7 @@ func (e *Experiment) Result(s *State) *Result {
 	r := &Result{
 		Schema: ResultSchema, Base: e.Base, Commit: e.Commit, Dirty: e.Dirty, Rule: e.Rule, Seed: e.Seed,
 		Layouts: e.First, CPUs: e.CPUs, Slice: e.Slice, New: e.New, Skipped: e.Skipped,
-		Removed: e.Removed, NewNanos: e.newNanos, AllocTolerance: e.AllocTolerance, Long: e.Long,
+		Removed: e.Removed, NewNanos: e.newNanos, AllocTolerance: e.AllocTolerance, Long: e.Long, quotes: e.quotes,
 	}
 	for _, b := range s.Subjects {
 		switch report := e.report(b); {
@@ -60,7 +60,7 @@ func (e *Experiment) report(b *Subject) Report {
 	r := e.withDependence(e.Rule.final(b, e.AllocTolerance))
 	deciding := new(Report).clean(b.First)
 	if r.Long.TimeDiffers {
-		deciding = lowered(new(Report).clean(b.Long.Blocks), r.onceX)
+		deciding = r.long
 	}
 	if t, _, _, _ := r.deciding(); t.N > 0 {
 		r.Interval = new(interval(deciding))

@@ -80,8 +80,7 @@
 //
 // The gate measures all benchmarks of a package in these cases:
 //
-//   - An initializer or TestMain reaches the change or can start a process.
-//   - The packages are initialized in another order.
+//   - An initializer or TestMain reaches the change or can start a process, or the order of initialization has changed.
 //   - Assembly, C, an embedded file, the default GODEBUG or a dependency has changed. A newly linked package of the
 //     standard library counts as a dependency.
 //   - A package with cgo has changed, or imports one that has.
@@ -101,10 +100,6 @@
 // first. Long blocks follow the short ones, FAILs first; a run's first FAIL is checked at once if
 // that takes at most a tenth of the budget. One long block upholds or refutes a FAIL of
 // allocations, even under external load; growth that only long samples show needs seven.
-//
-// The totals of short and long samples show which part of a growth each process pays only once. That part is left out
-// of the long samples if it is at least half of their growth, and if they have three times as many iterations. A time
-// or a custom metric that is twice as bad even in long samples counts in full.
 //
 // # Differences from go test
 //

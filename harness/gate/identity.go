@@ -3,9 +3,9 @@ package gate
 import (
 	"cmp"
 	"context"
+	"path"
 	"slices"
 
-	"xidlab/harness/gate/internal/checkout"
 	"xidlab/internal/format"
 )
 
@@ -33,21 +33,20 @@ func (e *Experiment) markIdentical(ctx context.Context) error {
 	case len(data) > 0 && !e.ReadsNoFiles:
 		e.unequalData = "they may read a changed file: " + format.First(data, 3)
 	}
-	sources := e.Dirty > 0 || len(slices.DeleteFunc(slices.Clone(e.base.Changed), checkout.IsDocument)) > 0
+	sources := e.Dirty > 0 || slices.ContainsFunc(e.base.Changed, func(f string) bool { return path.Ext(f) != ".md" })
 	for _, p := range e.sides.Pairs {
 		identical, err := e.sides.Equal(ctx, p, e.First[0])
 		if err != nil {
 			return err
 		}
 		e.facts(p.Path).identical = identical
-		e.facts(p.Path).mayRun = identical && p.StartsProcesses && sources && !e.ReadsNoFiles && e.unequalData == ""
+		e.facts(p.Path).mayRun = identical && p.Starts && sources && !e.ReadsNoFiles && e.unequalData == ""
 	}
 	return nil
 }
 
-// markUnreached compares the symbols of the other packages and of those that may run a changed program, which takes a
-// second compilation. If the data may differ, that only orders the benchmarks, so it is left out when the budget is
-// enough for all.
+// markUnreached compares the symbols of each package that differs or may run a changed program. That takes a second
+// compilation. If the data may differ, it only orders the benchmarks, so it is left out if the budget is ample.
 func (e *Experiment) markUnreached(ctx context.Context) error {
 	if !e.Identity || e.Base == "" || e.unequalData != "" && e.affordable(2*e.listedRound()) {
 		return nil

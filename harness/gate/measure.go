@@ -24,7 +24,7 @@ func (e *Experiment) runner(side Side, b Benchmark, layout uint64) runner {
 	return runner{
 		Binary: Binary{Path: e.sides.Binary(int(side), b.Package, layout), Dir: dir},
 		cpus:   e.cpus(b), procs: b.CPUs, timeout: cmp.Or(e.Timeout, patience), now: e.Now,
-		flags: e.sides.Args, env: tree.TestEnviron(dir), wrapper: tree.Wrapper(),
+		flags: e.sides.Args, env: tree.TestEnviron(dir), wrapper: tree.Wrapper(), quote: e.quotes.add,
 	}
 }
 

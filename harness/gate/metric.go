@@ -114,7 +114,7 @@ func (a assessment) metrics(out *Report) (findings []finding) {
 		if k := slices.IndexFunc(long, func(l Metric) bool { return l.Unit == m.Unit }); k >= 0 {
 			steady = long[k]
 		}
-		f := a.metric(unit, m, steady)
+		f := a.metric(out, unit, m, steady)
 		if f.status == LongDecided {
 			m = steady
 		}
@@ -124,7 +124,7 @@ func (a assessment) metrics(out *Report) (findings []finding) {
 	return findings
 }
 
-func (a assessment) metric(unit Unit, short, long Metric) finding {
+func (a assessment) metric(out *Report, unit Unit, short, long Metric) finding {
 	b, name := a.subject, short.Unit
 	if short.B == nil {
 		return finding{verdict: Error, reason: "the working tree no longer reports a finite " + name + skipHint}
@@ -138,12 +138,10 @@ func (a assessment) metric(unit Unit, short, long Metric) finding {
 	report := a.short(&Subject{First: first, Confirming: confirming})
 	report.Reason = map[Verdict]string{Fail: "worse: " + short.String(), Inconclusive: "undecided: " + short.String()}[report.Verdict]
 	xs := new(Report).clean(steady)
-	once := a.onceX(report.First.Slowdown, xs)
-	v := a.rule.vote(report, lowered(xs, once))
+	a.removeOnce(out, report.First, xs)
+	v := a.rule.vote(report, xs)
 	v.figures = longAndShort(long.String(), short.String())
-	f := a.check(report, v)
-	f.paysOnce = once > 0
-	return f
+	return a.check(report, v)
 }
 
 // asTimes returns blocks whose [Block.X] says how much worse a metric is on side B, so that the

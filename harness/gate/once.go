@@ -18,33 +18,31 @@ func (b *Subject) paidOnce(short, long float64) float64 {
 	return 0
 }
 
-// onceX returns by how much such a cost raises the x of long blocks. It returns 0 for a twofold slowdown, because the
-// noise in that cost could hide a regression.
-func (a assessment) onceX(short float64, xs []float64) float64 {
+// removeOnce removes such a cost from the x of long blocks, and reports whether there was one. It leaves a twofold
+// slowdown as it is, because the noise in so large a cost could hide a regression.
+func (a assessment) removeOnce(out *Report, short Tally, xs []float64) bool {
 	long := a.rule.Tally(xs).Slowdown
-	if long < a.rule.Threshold || long >= 1 {
-		return 0
+	once := a.subject.paidOnce(short.Slowdown, long)
+	if once <= 0 || long < a.rule.Threshold || long >= 1 {
+		return false
 	}
-	return math.Log((1 + long) / (1 + long - a.subject.paidOnce(short, long)))
-}
-
-// lowered subtracts by from each x, in place.
-func lowered(xs []float64, by float64) []float64 {
 	for i := range xs {
-		xs[i] -= by
+		xs[i] += math.Log1p(long-once) - math.Log1p(long)
 	}
-	return xs
+	out.Notes = []string{onceNote}
+	return true
 }
 
 // withoutOnce removes such a cost from a count of the long samples. Package testing rounds counts down, so the true
 // growth may be higher by one, and the true difference between short and long samples too.
-func (a assessment) withoutOnce(short, long Exact) Exact {
-	growth := long.B - long.A
-	if once := a.subject.paidOnce(short.B-short.A+2, growth+1); long.fails() && once > 0 {
-		if growth = math.Ceil(growth - once); growth < 0 || growth == 1 && long.Unit == "B/op" {
-			growth = 0 // the base's own fraction of a byte can add one
+func (a assessment) withoutOnce(out *Report, short, long Exact) Exact {
+	if once := a.subject.paidOnce(short.B-short.A+2, long.B-long.A+1); long.fails() && once > 0 {
+		growth := math.Ceil(long.B - long.A - once)
+		if growth < 0 || growth == 1 && long.Unit == "B/op" { // the base's own fraction of a byte can add one
+			growth = 0
 		}
-		long.B, long.Grew, long.Tolerated = long.A+growth, growth > 0, growth > 0 && growth <= a.tolerance*long.A
+		long.B, long.Grew, out.Notes = long.A+growth, growth > 0, []string{onceNote}
+		long.Tolerated = long.Grew && growth <= a.tolerance*long.A
 	}
 	return long
 }

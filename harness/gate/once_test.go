@@ -101,7 +101,7 @@ func TestOneTimeCostsOfAnySize(t *testing.T) {
 	a := assessment{subject: &Subject{Iterations: 30_000, Long: LongSamples{Iterations: 1_000_000}}}
 	for once := 1e6; once < 2e7; once += 12_345 {
 		grown := func(n float64) Exact { return Exact{Unit: "allocs/op", B: math.Floor(once / n), Grew: true} }
-		if got := a.withoutOnce(grown(30_000), grown(1e6)); got.fails() || got.B != 0 {
+		if got := a.withoutOnce(new(Report), grown(30_000), grown(1e6)); got.fails() || got.B != 0 {
 			t.Fatalf("%v objects that are allocated once count as %v", once, got)
 		}
 	}

@@ -124,6 +124,7 @@ type Experiment struct {
 	packageFacts map[string]*packageFacts
 	unequalData  string // why the sides may have different data, or ""
 	injection    injection
+	quotes       quotes
 }
 
 // Open checks out the base, builds both sides for the first phase of measurement, and lists the
@@ -133,7 +134,7 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	e = &Experiment{Options: o, budget: &budget{total: o.Budget, began: o.Now(), now: o.Now}}
+	e = &Experiment{Options: o, budget: &budget{total: o.Budget, began: o.Now(), now: o.Now}, quotes: quotes{}}
 	defer func() {
 		if err != nil {
 			// What an interrupted run has left is as good as it was.

@@ -24,6 +24,7 @@ type runner struct {
 	flags   []string // the user's test flags
 	env     []string // nil: that of this process
 	wrapper []string // the command that runs the binary, if any
+	quote   func(text string)
 }
 
 // A failedError is a failure of the code under test, as opposed to the gate or the machine.
@@ -54,6 +55,7 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	procs := strconv.Itoa(r.procs)
+	out.Quote = r.quote
 	stdout, stderr, flush := out.Writers()
 	args = slices.Concat(r.wrapper, []string{r.Path, "-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args, r.flags)
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)

@@ -36,6 +36,8 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 		}
 		if b.Long.Length != e.Long {
 			b.Long = LongSamples{Length: e.Long}
+		} else if b.Long.Obstacle != "" { // an earlier run has put a benchmark's output into it
+			e.quotes.add(b.Long.Obstacle)
 		}
 		b.Identical, b.exposure, b.optional = nil, e.candidate(b.Benchmark).exposure, e.optional(b.Benchmark)
 	}

@@ -40,11 +40,11 @@ type Report struct {
 	// use changed data come last.
 	Changed []string `json:"changed,omitempty"`
 
-	needs  needs    // while it is Undecided
-	causes []string // Reason without its figures, so that benchmarks can share a remark; nil if Reason serves as it is
-	minor  []string // the Notes that only the full table has
-	glance float64  // the slowdown in the first look, if that is clear and there is no block
-	onceX  float64  // the part of each long block's x that is paid once, and does not count
+	needs  needs     // while it is Undecided
+	causes []string  // Reason without its figures, so that benchmarks can share a remark; nil if Reason serves as it is
+	minor  []string  // the Notes that only the full table has
+	glance float64   // the slowdown in the first look, if that is clear and there is no block
+	long   []float64 // the x of the long blocks, without a cost that is paid once
 }
 
 // Report evaluates the blocks of b so far. The verdict is Undecided if more blocks could still decide

@@ -64,6 +64,9 @@ func TestActionOutputs(t *testing.T) {
 			0, "PASS", `^### report\n$`, untouched, "### PASS\n### report\n"},
 		{"own summary with a pattern", with{"flags": "-summary=own"}, "echo '[a]' >own;",
 			0, "PASS", report, untouched, `\[a]\nreport\n`},
+		{"a benchmark's output", nil, `DURING='printf "a <samp>: \377 </samp> key</samp>; b\n" >>step'`, 0, "PASS",
+			`^\na \(the output is in the log\); b\nreport\n$`, "earlier\na <samp>: . </samp> key</samp>; b\nreport\n",
+			untouched},
 		{"help", with{"flags": "-h"}, "", 2, "ERROR", `nothing would be measured`, untouched, untouched},
 		{"summary in the log", with{"flags": "-summary=/dev/stdout"}, "", 0, "PASS", `^### PASS`, untouched, untouched},
 	} {
@@ -197,9 +200,12 @@ func TestExampleWorkflowSettings(t *testing.T) {
 	atRoot(t)
 	workflow := testfile.Read(t, "docs/examples/gate.yml")
 	for promise, text := range map[string]string{
-		"no run on the default branch is cancelled": "${{ github.event.pull_request.number || github.run_id }}",
-		"the benchmarks find no token":              "persist-credentials: false",
-		"a failed run updates the comment":          "if: always() && github.event_name == 'pull_request'",
+		"no run on the default branch is cancelled":   "${{ github.event.pull_request.number || github.run_id }}",
+		"the benchmarks find no token":                "persist-credentials: false",
+		"a failed run comments, but no cancelled one": "if: ${{ !cancelled() && github.event_name == 'pull_request' }}",
+		"a gate that hangs is a failed run":           "id: gate\n        timeout-minutes: 15",
+		"the job outlasts that step":                  "ubuntu-latest\n    timeout-minutes: 20\n",
+		"an old go line does not choose the Go":       "go-version: stable",
 	} {
 		if !strings.Contains(workflow, text) {
 			t.Errorf("the example workflow needs %q, so that %s", text, promise)

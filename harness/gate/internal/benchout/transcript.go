@@ -41,7 +41,8 @@ type Transcript struct {
 	// Event, if set, receives the lines that -test.v=test2json frames, such as
 	// "=== RUN" with a name. Afterwards Result and the messages are cleared.
 	Event func(kind, name string)
-	Units Units // if set, receives the Unit lines
+	Units Units             // if set, receives the Unit lines
+	Quote func(text string) // if set, receives each part of the benchmarks' own output that a method returns
 
 	Result   Metrics  // the last one
 	reported bool     // the result is final
@@ -121,8 +122,15 @@ func (t *Transcript) stderr(line string) {
 	}
 }
 
+func (t *Transcript) quoted(text string) string {
+	if text != "" && t.Quote != nil {
+		t.Quote(text)
+	}
+	return text
+}
+
 // Messages returns what the current benchmark has logged last, or "".
-func (t *Transcript) Messages() string { return strings.Join(t.logged, "; ") }
+func (t *Transcript) Messages() string { return t.quoted(strings.Join(t.logged, "; ")) }
 
 // SkipReason is the last message without its file and line, which differ between sides.
 func (t *Transcript) SkipReason() string {
@@ -130,17 +138,17 @@ func (t *Transcript) SkipReason() string {
 		return ""
 	}
 	_, text, _ := strings.Cut(t.logged[len(t.logged)-1], ": ")
-	return text
+	return t.quoted(text)
 }
 
 // Cause explains an exit with that code and status text.
 func (t *Transcript) Cause(code int, status string) string {
 	if t.crash != "" && code != 0 && code != 1 { // the runtime exits with 2, or by a signal
-		return shorten(t.crash)
+		return t.quoted(shorten(t.crash))
 	}
 	for _, text := range []string{t.Messages(), shorten(cmp.Or(t.lastError, t.printed))} {
 		if text != "" {
-			status += ": " + text
+			status += ": " + t.quoted(text)
 		}
 	}
 	return status

@@ -61,8 +61,7 @@ func (s *Sides) affected(p *Pair) (packages [2][]string, err error) {
 			if p.equal && side == Base || !isSeed(path) && !slices.ContainsFunc(pkg.Deps, isSeed) {
 				continue
 			}
-			// No listing has the calls from C.
-			if !p.equal && len(pkg.CgoFiles)+len(pkg.SwigFiles)+len(pkg.SwigCXXFiles) > 0 {
+			if !p.equal && len(pkg.CgoFiles)+len(pkg.SwigFiles)+len(pkg.SwigCXXFiles) > 0 { // no listing has C's calls
 				return packages, fmt.Errorf("%s uses cgo", plain(path))
 			}
 			packages[side] = append(packages[side], path)

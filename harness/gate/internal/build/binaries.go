@@ -153,9 +153,9 @@ func (s *Sides) Hash(h io.Writer, layout uint64) error {
 		}
 	}
 	if c := s.Checkout; c != nil {
-		starts := slices.ContainsFunc(s.Pairs, func(p Pair) bool { return p.StartsProcesses })
+		starts := slices.ContainsFunc(s.Pairs, func(p Pair) bool { return p.Starts })
 		for _, file := range c.Changed {
-			if checkout.MayBeData(file) || starts && !checkout.IsDocument(file) {
+			if checkout.MayBeData(file) || starts {
 				fmt.Fprintln(h, file, host.HashFile(h, filepath.Join(c.Work, file)) == nil) // it may be gone
 			}
 		}

@@ -65,12 +65,9 @@ func (s *Sides) Changes(ctx context.Context, pairs []string) (map[string]*reach.
 // listings compiles one side's affected packages again, and returns the listing of each pair.
 func (t *Tree) listings(ctx context.Context, affected map[string][2][]string, side int, needsPaths bool) (
 	map[string]reach.Listing, error) {
-	var flags, pairs []string
+	var flags []string
 	const list = "=-S -dwarf=false"
 	for pair, packages := range affected {
-		if len(packages[side]) > 0 {
-			pairs = append(pairs, pair)
-		}
 		flags = append(flags, "-gcflags="+pair+list) // external tests inherit them, even if the package has no file
 		for _, path := range packages[side] {
 			flags = append(flags, "-gcflags="+plain(path)+list)
@@ -79,15 +76,12 @@ func (t *Tree) listings(ctx context.Context, affected map[string][2][]string, si
 			}
 		}
 	}
-	if len(pairs) == 0 {
-		return map[string]reach.Listing{}, nil
-	}
 	if !needsPaths {
 		flags = append(flags, "-trimpath")
 	}
 	slices.Sort(flags)
 	cmd := t.goCommand(ctx, slices.Concat(strings.Fields("list -export -test -buildvcs=false -v=false -x=false"),
-		slices.Compact(flags), slices.Sorted(slices.Values(pairs)))...)
+		slices.Compact(flags), slices.Sorted(maps.Keys(affected)))...)
 	log, err := cmd.StderrPipe()
 	if err == nil {
 		err = cmd.Start()

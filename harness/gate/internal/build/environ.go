@@ -10,14 +10,6 @@ import (
 	"xidlab/internal/gotool"
 )
 
-// usersEnviron returns the environment that the user would have on this side.
-func (t *Tree) usersEnviron() []string {
-	if t.environ == nil {
-		return os.Environ()
-	}
-	return t.environ()
-}
-
 // searchPath returns the side's GOBIN, the further folders, and those of PATH in env.
 func (t *Tree) searchPath(env []string, folders ...string) []string {
 	folders = append([]string{t.goBin()}, folders...)

@@ -52,8 +52,7 @@ type Pair struct {
 	Path   string
 	Sides  [2]Package
 	Linked map[string]bool // the repository's folders whose packages either side links
-
-	StartsProcesses bool // a linked package outside the standard library can start one
+	Starts bool            // a linked package outside the standard library can start a process
 
 	sources [2]uint64 // a checksum of the Go files that each side links
 	equal   bool      // [Sides.Equal] has found its binaries equal
@@ -63,7 +62,7 @@ type Pair struct {
 func Prepare(ctx context.Context, cfg Config) (*Sides, error) {
 	s := &Sides{Config: cfg, built: map[string]bool{}}
 	work := &Tree{Name: "the working tree", dir: cfg.Dir, scratch: filepath.Join(cfg.Scratch, sideNames[Work])}
-	s.Trees = [2]*Tree{work, work}
+	s.Trees, work.usersEnviron = [2]*Tree{work, work}, os.Environ
 	if c := cfg.Checkout; c != nil {
 		base := &Tree{Name: "the base " + c.Commit[:12], dir: c.Dir, top: c.Top, checkout: c, scratch: filepath.Join(cfg.Scratch, sideNames[Base])}
 		for _, text := range c.Omitted {
@@ -78,7 +77,7 @@ func Prepare(ctx context.Context, cfg Config) (*Sides, error) {
 			base.Hint = ownBenchmarks
 		}
 		s.Trees[Base], work.top = base, host.Resolved(c.Work)
-		base.environ, work.environ = c.Environ, c.WorkEnviron
+		base.usersEnviron, work.usersEnviron = c.Environ, c.WorkEnviron
 	}
 	for _, t := range s.Trees {
 		if err := os.MkdirAll(t.goBin(), 0o777); err != nil {

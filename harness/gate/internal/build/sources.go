@@ -74,7 +74,7 @@ func (s *Sides) inspectSources(ctx context.Context) error {
 }
 
 func (s *Sides) applyFacts(p *Pair, f sourceFacts) {
-	p.StartsProcesses = p.StartsProcesses || f.startsProcesses
+	p.Starts = p.Starts || f.startsProcesses
 	if f.leak != "" {
 		p.Sides[Base].Broken = fmt.Errorf("%s would be built from the working tree's %s: refer to it by a relative path within the repository, or copy it with -setup", s.Trees[Base].Name, f.leak)
 	}

@@ -32,8 +32,7 @@ type Tree struct {
 	checkout *checkout.Base // nil for the working tree
 	scratch  string         // the side's folder for tools, overlays and binaries
 
-	environ func() []string // see usersEnviron; nil in a self-test
-
+	usersEnviron func() []string // returns the environment that the user would have on this side
 	goEnv        goEnv
 	cgoSettings  []string          // of the working tree, as variables
 	flags        gotool.Flags      // GOFLAGS of this side

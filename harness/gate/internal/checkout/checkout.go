@@ -113,9 +113,6 @@ func MayBeData(name string) bool {
 	return !notData.MatchString(name) || strings.Contains("/"+name, "/testdata/") && !strings.HasPrefix(name, ".")
 }
 
-// IsDocument reports whether a file is Markdown, which is not the source of a program.
-func IsDocument(name string) bool { return filepath.Ext(name) == ".md" }
-
 // ChangedData returns the changed and untracked files that may be data. It leaves out what a CI job
 // adds: nested repositories, profiles, and untracked files in the gate's own folder, such as its log.
 func (c *Base) ChangedData(ctx context.Context) ([]string, error) {

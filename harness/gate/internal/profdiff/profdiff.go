@@ -206,8 +206,7 @@ func (c *cost) add(callee string, line int, value float64) {
 // lastElement matches the end of a symbol. A major version alone would not name the package.
 var lastElement = regexp.MustCompile(`([^/]*/v([2-9]|[1-9]\d+)(_test)?\.)?[^/]*$`)
 
-// ShortName removes the start of the import path and the type arguments. It restores the dots that the compiler has
-// escaped, as in yaml.v3.
+// ShortName removes the start of the import path, the type arguments, and the compiler's escapes for dots.
 func ShortName(function string) string {
 	if from, to := strings.Index(function, "["), strings.LastIndex(function, "]"); 0 <= from && from < to {
 		function = function[:from] + function[to+1:]
