@@ -155,6 +155,13 @@ func TestFirstLine(t *testing.T) {
 	const slow = "FAIL: X is 2.0× slower (1.50 → 3.00 µs)"
 	collector, more := grew("runtime.gc", "", ""), []Exact{{Unit: "B/op", A: 1, B: 2, Exact: true, Grew: true}}
 	x, y := Benchmark{Bench: "X"}, Benchmark{Bench: "Y"}
+	foreign := func(ns float64) Report {
+		return Report{Profile: &Profile{Unit: timeUnit, Grew: []Growth{{Function: "runtime.main", A: 900, B: 900 + ns}}}}
+	}
+	if little, much := fails(foreign(100)), fails(foreign(200)); little.Benchmarks[0].place() != "" ||
+		much.Benchmarks[0].place() != ", in runtime.main" {
+		t.Error("a function outside the repository must be named if it explains a tenth of the slowdown, and only then")
+	}
 	for want, r := range map[string]Result{
 		slow + ", in f.G, called by m.F, m.go:8": fails(Report{
 			Profile: grew("m.F", "f.G", "m.go"), MemoryProfile: grew("m.H", "", "h.go")}),

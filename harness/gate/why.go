@@ -34,7 +34,8 @@ func (b *Report) place() string {
 		return fmt.Sprintf(", in %s, %s:%d", g.Function, g.File, g.Line)
 	case len(b.Changed) > 0:
 		return ", and reaches changed code in " + format.First(b.Changed, 2)
-	case b.Profile != nil && len(b.Profile.Grew) > 0:
+	case b.Profile != nil && len(b.Profile.Grew) > 0 && // time in another process is in no profile
+		(b.Profile.Unit != timeUnit || 10*(b.Profile.Grew[0].B-b.Profile.Grew[0].A) > b.slowdown()*b.Nanos[A]):
 		return ", in " + b.Profile.Grew[0].Function
 	}
 	return ""
