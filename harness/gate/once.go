@@ -34,11 +34,14 @@ func (a assessment) removeOnce(out *Report, short Tally, xs []float64) bool {
 }
 
 // withoutOnce removes such a cost from a count of the long samples. Package testing rounds counts down, so the true
-// growth may be higher by one, and the true difference between short and long samples too.
+// growth may be higher by one, and the true difference between short and long samples too. The base's own fraction of
+// a byte can also add one: 7.9 and 8.1 read as 7 → 8 B/op.
 func (a assessment) withoutOnce(out *Report, short, long Exact) Exact {
-	if once := a.subject.paidOnce(short.B-short.A+2, long.B-long.A+1); long.fails() && once > 0 {
-		growth := math.Ceil(long.B - long.A - once)
-		if growth < 0 || growth == 1 && long.Unit == "B/op" { // the base's own fraction of a byte can add one
+	most, growth, bytes := short.B-short.A+2, long.B-long.A, long.Unit == "B/op"
+	once, least := a.subject.paidOnce(most, growth+1), max(growth-1, 0.1)
+	rounded := bytes && long.A > 0 && most > growth+4 && a.subject.paidOnce(most, least) == least
+	if long.fails() && (once > 0 || rounded) {
+		if growth = math.Ceil(growth - once); growth < 0 || rounded || bytes && growth == 1 {
 			growth = 0
 		}
 		long.B, long.Grew, out.Notes = long.A+growth, growth > 0, []string{onceNote}

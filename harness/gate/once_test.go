@@ -21,6 +21,11 @@ func TestOneTimeCosts(t *testing.T) {
 			return Slice{Nanoseconds: 1000, Allocs: math.Floor(base + float64(side)*more(n)/n)}
 		}
 	}
+	bytes := func(base float64, more func(n float64) float64) model {
+		return func(side Side, n float64) Slice {
+			return Slice{Nanoseconds: 1000, Bytes: math.Floor(base + float64(side)*more(n)/n)}
+		}
+	}
 	metric := func(more func(n float64) float64) model {
 		return func(side Side, n float64) Slice {
 			return Slice{Nanoseconds: 1000, Metrics: plain(1000+float64(side)*more(n)/n) + " q"}
@@ -31,28 +36,29 @@ func TestOneTimeCosts(t *testing.T) {
 		noted bool
 		want  string // the verdict, the deciding slowdown and the counts
 	}{
-		"table":             {extraBytes(total(2.4e6, 0)), true, `PASS \+0.0 % \[\]`},
-		"huge table":        {extraBytes(total(1e9, 0)), true, `PASS \+0.0 % \[\]`},
-		"table and 2 bytes": {extraBytes(total(5.9e6, 2)), true, `FAIL \+0.0 % \[0 → 2 B/op\]`},
-		"table and a fraction": {func(side Side, n float64) Slice {
-			return Slice{Nanoseconds: 1000, Bytes: math.Floor(10.7 + float64(side)*2.4e6/n)}
-		}, true, `PASS \+0.0 % \[10 → 10 B/op\]`},
-		"table and 8 bytes":    {extraBytes(total(2.4e6, 8)), false, `FAIL`},
-		"huge table, 8 bytes":  {extraBytes(total(1e9, 8)), true, `FAIL \+0.0 % \[0 → 8 B/op\]`},
-		"periodic bytes":       {extraBytes(every(100_000, 2.4e6)), false, `FAIL`},
-		"bytes paid twice":     {extraBytes(every(600_000, 2.4e6)), false, `FAIL`},
-		"objects":              {objects(3, total(2.5e6, 0)), true, `PASS \+0.0 % \[3 → 3 allocs/op\]`},
-		"objects, and one":     {objects(3, total(2.5e6, 1)), true, `FAIL \+0.0 % \[3 → 4 allocs/op\]`},
-		"objects, tolerated":   {objects(200, total(9e6, 2)), true, `PASS \+0.0 % \[200 → 202 allocs/op\]`},
-		"objects, beyond that": {objects(200, total(9e6, 3)), true, `FAIL \+0.0 % \[200 → 203 allocs/op\]`},
-		"time":                 {extra(total(200e6, 0)), true, `PASS [+-]0.0 %`},
-		"time, and 3 %":        {extra(total(200e6, 30)), true, `PASS \+3.0 %`},
-		"time, and 12 %":       {extra(total(200e6, 120)), true, `FAIL \+12.0 %`},
-		"periodic time":        {extra(every(200_000, 40e6)), false, `FAIL`},
-		"time paid twice":      {extra(every(600_000, 60e6)), false, `FAIL`},
-		"most of the time":     {extra(total(600e6, 0)), false, `FAIL`},
-		"metric":               {metric(total(200e6, 0)), true, `PASS`},
-		"metric, and 12 %":     {metric(total(200e6, 120)), true, `FAIL`},
+		"table":                 {extraBytes(total(2.4e6, 0)), true, `PASS \+0.0 % \[\]`},
+		"huge table":            {extraBytes(total(1e9, 0)), true, `PASS \+0.0 % \[\]`},
+		"table and 2 bytes":     {extraBytes(total(5.9e6, 2)), true, `FAIL \+0.0 % \[0 → 2 B/op\]`},
+		"table and a fraction":  {bytes(10.7, total(2.4e6, 0)), true, `PASS \+0.0 % \[10 → 10 B/op\]`},
+		"small table, fraction": {bytes(7.92, total(0.5e6, 0)), true, `PASS \+0.0 % \[7 → 7 B/op\]`},
+		"small table, 2 bytes":  {bytes(7.92, total(0.5e6, 2)), false, `FAIL`},
+		"fraction and 1 byte":   {bytes(7.92, total(0, 1)), false, `FAIL`},
+		"table and 8 bytes":     {extraBytes(total(2.4e6, 8)), false, `FAIL`},
+		"huge table, 8 bytes":   {extraBytes(total(1e9, 8)), true, `FAIL \+0.0 % \[0 → 8 B/op\]`},
+		"periodic bytes":        {extraBytes(every(100_000, 2.4e6)), false, `FAIL`},
+		"bytes paid twice":      {extraBytes(every(600_000, 2.4e6)), false, `FAIL`},
+		"objects":               {objects(3, total(2.5e6, 0)), true, `PASS \+0.0 % \[3 → 3 allocs/op\]`},
+		"objects, and one":      {objects(3, total(2.5e6, 1)), true, `FAIL \+0.0 % \[3 → 4 allocs/op\]`},
+		"objects, tolerated":    {objects(200, total(9e6, 2)), true, `PASS \+0.0 % \[200 → 202 allocs/op\]`},
+		"objects, beyond that":  {objects(200, total(9e6, 3)), true, `FAIL \+0.0 % \[200 → 203 allocs/op\]`},
+		"time":                  {extra(total(200e6, 0)), true, `PASS [+-]0.0 %`},
+		"time, and 3 %":         {extra(total(200e6, 30)), true, `PASS \+3.0 %`},
+		"time, and 12 %":        {extra(total(200e6, 120)), true, `FAIL \+12.0 %`},
+		"periodic time":         {extra(every(200_000, 40e6)), false, `FAIL`},
+		"time paid twice":       {extra(every(600_000, 60e6)), false, `FAIL`},
+		"most of the time":      {extra(total(600e6, 0)), false, `FAIL`},
+		"metric":                {metric(total(200e6, 0)), true, `PASS`},
+		"metric, and 12 %":      {metric(total(200e6, 120)), true, `FAIL`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg, s := modelled(1, 0, ample, c.model)
@@ -103,6 +109,24 @@ func TestOneTimeCostsOfAnySize(t *testing.T) {
 		grown := func(n float64) Exact { return Exact{Unit: "allocs/op", B: math.Floor(once / n), Grew: true} }
 		if got := a.withoutOnce(new(Report), grown(30_000), grown(1e6)); got.fails() || got.B != 0 {
 			t.Fatalf("%v objects that are allocated once count as %v", once, got)
+		}
+	}
+}
+
+// Nor must it depend on the fraction of a byte that the base allocates.
+func TestOneTimeBytesOverAnyBase(t *testing.T) {
+	a := assessment{subject: &Subject{Iterations: 30_000, Long: LongSamples{Iterations: 1_000_000}}}
+	for base := 7.0; base < 8; base += 0.03 {
+		for once := 2e5; once < 2e7; once += 12_345 {
+			for each, want := range map[float64]bool{0: false, 3: true} {
+				grown := func(n float64) Exact {
+					b := math.Floor(base + each + once/n)
+					return Exact{Unit: "B/op", A: 7, B: b, Grew: b > 7}
+				}
+				if got := a.withoutOnce(new(Report), grown(30_000), grown(1e6)); got.fails() != want {
+					t.Fatalf("%v B/op, %v more in each iteration and %v once count as %v", base, each, once, got)
+				}
+			}
 		}
 	}
 }
