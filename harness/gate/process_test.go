@@ -33,7 +33,7 @@ func BenchmarkClient(b *testing.B) { takes(b, 1000) }`),
 			`Client +PASS .* 7 `, `because an initializer or TestMain .* can start a process`)
 	}
 
-	o.Targets[0].Bench = "Tool"
+	o.Targets[0].Bench, o.Targets[0].Packages = "Tool", []string{"./p"}
 	testfile.Write(t, filepath.Join(o.Dir, "README.md"), "b")
 	repotest.Commit(t, o.Dir)
 	matches(t, printed(t, runGate(t, o)), `Tool +PASS .*identical`)
@@ -41,7 +41,7 @@ func BenchmarkClient(b *testing.B) { takes(b, 1000) }`),
 	matches(t, printed(t, runGate(t, o)), `Tool +PASS .* 7 `)
 
 	keys := map[string]bool{}
-	for _, edit := range []string{"one", "two"} {
+	for _, edit := range []string{"one", "one", "two"} {
 		testfile.Write(t, filepath.Join(o.Dir, "cmd/main.go"), tool+edit)
 		e := mustOpen(t, o)
 		key, err := e.Key()
@@ -50,6 +50,6 @@ func BenchmarkClient(b *testing.B) { takes(b, 1000) }`),
 		}
 	}
 	if len(keys) != 2 {
-		t.Error("a run would resume with the samples of another command")
+		t.Errorf("%d keys; a run must resume with the samples of the same command, and of no other", len(keys))
 	}
 }

@@ -335,3 +335,17 @@ func BenchmarkY(*testing.B) {}`}
 		})
 	}
 }
+
+// Listing a side's symbols compiles its packages again, so equal binaries must not pay for both sides.
+func TestEqualBinariesAreListedOnOneSide(t *testing.T) {
+	testsize.Compiles(t)
+	_, dir := repotest.Files{
+		"repo/go.mod": goModOf("m"), "repo/p_test.go": benchFile,
+		"repo/p.go": "package p\nimport \"os/exec\"\nfunc Run() { exec.Command(\"true\").Run() }\n",
+	}.Committed(t)
+	e := mustPairSides(t, options(t, dir))
+	e.Pairs[0].equal = true
+	if got, err := e.affected(&e.Pairs[0]); err != nil || len(got[Base]) > 0 || len(got[Work]) != 1 {
+		t.Errorf("the base lists %q, and the working tree %q: %v", got[Base], got[Work], err)
+	}
+}
