@@ -6,6 +6,7 @@ package explorecmd
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"xidlab/cli/internal/command/commandtest"
@@ -41,5 +42,14 @@ func TestFewProgressChecksAreNoPass(t *testing.T) {
 		if err := f.fault(); (err == nil) != f.mostRan {
 			t.Errorf("most jobs ran: %v; %v", f.mostRan, err)
 		}
+	}
+}
+
+func TestEachMissingVerdictIsListedBesideAFailure(t *testing.T) {
+	var out strings.Builder
+	f := findings{Explore: &evidence.Explore{}, failed: []string{"racy"}, undecided: []string{"a: why", "b: why"}}
+	err := f.conclude(commandtest.Invocation(&out, &out), nil)
+	if err == nil || !strings.Contains(out.String(), "a: why\n  b: why") {
+		t.Errorf("%v, after %q", err, &out)
 	}
 }

@@ -40,9 +40,8 @@ func (f *findings) conclude(inv *base.Invocation, ended error) error {
 	if len(f.undecided) > 0 {
 		text := f.undecided[0]
 		if more := len(f.undecided) - 1; more > 0 {
-			if text += fmt.Sprintf(" (and %d more)", more); f.failed == nil {
-				fmt.Fprintf(inv.Out, "\nnot searched:\n  %s\n", strings.Join(f.undecided, "\n  "))
-			}
+			text += fmt.Sprintf(" (and %d more)", more)
+			fmt.Fprintf(inv.Out, "\nnot searched:\n  %s\n", strings.Join(f.undecided, "\n  "))
 		}
 		gaps = append(gaps, "the searches without a verdict")
 		err, cause = exit.Join(err, exit.UsageError(errors.New(text))), cmp.Or(cause, errors.New(text))
