@@ -38,8 +38,9 @@ func (a assessment) removeOnce(out *Report, short Tally, xs []float64) bool {
 // a byte can also add one: 7.9 and 8.1 read as 7 → 8 B/op.
 func (a assessment) withoutOnce(out *Report, short, long Exact) Exact {
 	most, growth, bytes := short.B-short.A+2, long.B-long.A, long.Unit == "B/op"
-	once, least := a.subject.paidOnce(most, growth+1), max(growth-1, 0.1)
-	rounded := bytes && long.A > 0 && most > growth+4 && a.subject.paidOnce(most, least) == least
+	once, least := a.subject.paidOnce(most, growth+1), max(growth-1, 0.1) // paidOnce returns 0 for no such cost
+	shrank := short.B-short.A > growth+2                                  // by more than rounding explains
+	rounded := bytes && long.A > 0 && shrank && a.subject.paidOnce(most, least) == least
 	if long.fails() && (once > 0 || rounded) {
 		if growth = math.Ceil(growth - once); growth < 0 || rounded || bytes && growth == 1 {
 			growth = 0

@@ -130,3 +130,18 @@ func TestOneTimeBytesOverAnyBase(t *testing.T) {
 		}
 	}
 }
+
+// Rounding hides most if a long sample has only three times the iterations. The manual states this limit.
+func TestRoundingHidesAtMostThreeBytes(t *testing.T) {
+	a := assessment{subject: &Subject{Iterations: 30_000, Long: LongSamples{Iterations: 90_000}}}
+	for base := 7.0; base < 8; base += 0.03 {
+		for once := 0.0; once < 5e6; once += 3456 {
+			grown := func(n float64) Exact {
+				return Exact{Unit: "B/op", A: 7, B: math.Floor(base + 4 + once/n), Grew: true}
+			}
+			if got := a.withoutOnce(new(Report), grown(30_000), grown(90_000)); !got.fails() {
+				t.Fatalf("%v B/op, 4 more in each iteration and %v once count as %v", base, once, got)
+			}
+		}
+	}
+}
