@@ -137,7 +137,7 @@ harness                    : core core/spec harness/* internal/format internal/l
 example/badger/internal/managed : variants/pipeline
 example/*                  : core
 docs/figures               :
-paper                      : variants harness harness/* internal/format internal/parameter internal/scorecard internal/verdict internal/tabulate
+paper                      : variants harness harness/* internal/format internal/parameter internal/scaling internal/scorecard internal/verdict internal/tabulate
 cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
