@@ -14,7 +14,6 @@ import (
 
 // TestCurrent: what is in docs is what the command draws, is XML, and is shown.
 func TestCurrent(t *testing.T) {
-	page := testfile.Read(t, "../epoch.md")
 	for name, want := range draw() {
 		got, err := os.ReadFile(filepath.Join("..", name))
 		if err != nil || string(got) != want {
@@ -23,8 +22,12 @@ func TestCurrent(t *testing.T) {
 		if err := xml.Unmarshal([]byte(want), new(struct{})); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if !strings.Contains(page, "]("+name+")") {
-			t.Errorf("docs/epoch.md does not show %s", name)
+		page := "epoch.md"
+		if name == "packages.svg" {
+			page = "packages.md"
+		}
+		if !strings.Contains(testfile.Read(t, "../"+page), "]("+name+")") {
+			t.Errorf("docs/%s does not show %s", page, name)
 		}
 	}
 }

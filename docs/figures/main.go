@@ -1,4 +1,4 @@
-// Command figures draws the figures of docs/epoch.md, one idea each:
+// Command figures draws the figures of docs/epoch.md and docs/packages.md, one idea each:
 //
 //	go run ./docs/figures
 //
@@ -13,6 +13,7 @@ import (
 
 // figures lists them by file name.
 var figures = map[string]func(*canvas){
+	"packages.svg":     architecture,
 	"epoch-push.svg":   push,
 	"epoch-clock.svg":  clock,
 	"epoch-blocks.svg": blocks,
