@@ -11,13 +11,7 @@ import (
 
 // benchRatio returns a ratio of a benchmark with two decimals, so that the cells of a column line up.
 func (c *cells) benchRatio(result, name string, withInterval bool) string {
-	number := func(unit string) float64 {
-		v, err := c.e.eval(fmt.Sprint("bench ", result, " ", name, " ", unit))
-		if c.err == nil {
-			c.err = err
-		}
-		return v.num
-	}
+	number := func(unit string) float64 { return c.value(fmt.Sprint("bench ", result, " ", name, " ", unit)).num }
 	if !withInterval {
 		return fmt.Sprintf("%.2f", number(""))
 	}

@@ -230,7 +230,7 @@ func (e *engine) table(c *call, s style) (value, error) {
 	if err != nil {
 		return value{}, err
 	}
-	out := &cells{e: e}
+	out := &cells{e: e, from: []string{f.path}}
 	g := t.build(out, f, c, s)
 	if out.err != nil {
 		return value{}, out.err
@@ -238,7 +238,7 @@ func (e *engine) table(c *call, s style) (value, error) {
 	if len(g.rows) == 0 {
 		return value{}, fmt.Errorf("the table %s would be empty", name)
 	}
-	return value{text: e.caption("Table", name, words) + "\n\n" + g.markdown(), block: true, from: []string{f.path}}, nil
+	return value{text: e.caption("Table", name, words) + "\n\n" + g.markdown(), block: true, from: out.from}, nil
 }
 
 // cells evaluates keys for the cells of a table.
@@ -246,19 +246,26 @@ type cells struct {
 	e     *engine
 	doubt bool
 	err   error
+	from  []string // the files that the cells have read
+}
+
+// value returns the value of a key, and records its error, its doubt and its files.
+func (c *cells) value(key string) value {
+	v, err := c.e.eval(key)
+	if err != nil {
+		c.err = cmp.Or(c.err, err)
+		return textValue("–")
+	}
+	c.doubt, c.from = c.doubt || v.doubt != "", append(c.from, v.from...)
+	return v
 }
 
 // at returns the text of a key's value. What the results lack is a dash; what is in
 // doubt has a mark.
 func (c *cells) at(format string, args ...any) string {
-	v, err := c.e.eval(fmt.Sprintf(format, args...))
-	if err != nil {
-		c.err = cmp.Or(c.err, err)
-		return "–"
-	}
+	v := c.value(fmt.Sprintf(format, args...))
 	text := v.text
 	if v.doubt != "" {
-		c.doubt = true
 		text = strings.TrimSuffix(text, " (unreliable)") + "†"
 	}
 	return text

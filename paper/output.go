@@ -10,7 +10,7 @@ import (
 
 // outputVerbs are those that show what a command printed, as it printed it.
 var outputVerbs = map[string]verb{
-	"output": {"output explore|progress|mutants|summary|details", (*engine).output},
+	"output": {"output explore|progress|mutants|headline|summary|details", (*engine).output},
 }
 
 func (e *engine) output(c *call, _ style) (value, error) {
@@ -18,12 +18,12 @@ func (e *engine) output(c *call, _ style) (value, error) {
 		return value{}, err
 	}
 	name := c.args[0]
-	if name == "summary" || name == "details" {
-		return e.summary(name == "details")
+	if name == "headline" || name == "summary" || name == "details" {
+		return e.summary(name)
 	}
 	kind := map[string]string{"explore": "explore", "progress": "explore", "mutants": "mutants"}[name]
 	if kind == "" {
-		return value{}, unknown("output", name, []string{"explore", "progress", "mutants", "summary", "details"})
+		return value{}, unknown("output", name, []string{"explore", "progress", "mutants", "headline", "summary", "details"})
 	}
 	f, err := e.store.evidenceOf(kind)
 	if err != nil {
@@ -55,12 +55,19 @@ func (e *engine) output(c *call, _ style) (value, error) {
 	return listing(b.String(), f.path), nil
 }
 
-func (e *engine) summary(details bool) (value, error) {
+func (e *engine) summary(part string) (value, error) {
 	card, f, err := e.card("scorecard")
 	if err != nil {
 		return value{}, err
 	}
-	if details {
+	switch part {
+	case "headline":
+		text := scorecard.Headline(card)
+		if card.Gain != nil && card.Gain.Unreliable {
+			text += " These figures are unreliable."
+		}
+		return listing(format.Within(format.PageWidth, "", 2, format.Line(text)), f.path), nil
+	case "details":
 		return listing(scorecard.Details(card, format.PageWidth), f.path), nil
 	}
 	return listing(scorecard.Text(card, false, format.PageWidth), f.path), nil

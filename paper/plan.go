@@ -95,6 +95,8 @@ var plan = []step{
 		args: []string{"check", "-isolation"}},
 	{name: "predict", usual: 2 * time.Minute, about: "predicted throughput on a simulated machine",
 		args: []string{"predict", "-machine=graviton2"}},
+	{name: "cores", usual: time.Minute, about: "where the three main designs are predicted to stop scaling",
+		args: []string{"predict", "-variant=rwmutex,sharded,epoch", "-workload=session-guarded/work=20us"}},
 	{name: "validation", usual: time.Minute, input: "scorecard", mayMiss: true, about: "errors of the simulated machine",
 		args: []string{"predict", "-validate"}},
 	{name: "selftest", usual: time.Hour, long: true, about: "error rates of the regression gate",

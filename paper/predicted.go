@@ -9,12 +9,14 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/format"
+	"xidlab/internal/scaling"
 	"xidlab/internal/tabulate"
 )
 
 func predictionVerbs() map[string]verb {
 	return map[string]verb{
 		"predicted": {"predicted WORKLOAD VARIANT@CORES[/VARIANT,...@CORES] [in=predict]: a rate, or its ratio to the best of others", (*engine).predicted},
+		"reach":     {"reach WORKLOAD: how far each variant is predicted to scale, in a sentence", (*engine).reach},
 		"crossover": {"crossover WORKLOAD", func(e *engine, c *call, _ style) (value, error) {
 			if err := c.want("a workload"); err != nil {
 				return value{}, err
@@ -79,6 +81,25 @@ func (e *engine) predicted(c *call, s style) (value, error) {
 	}
 	other, err := bestRate(curves, below)
 	return numValue(rate/other, s.number(rate/other), f.path), err
+}
+
+// reach returns the first sentence of xbench predict, for the step "cores".
+func (e *engine) reach(c *call, _ style) (value, error) {
+	if err := c.want("a workload"); err != nil {
+		return value{}, err
+	}
+	curves, f, err := e.curves("cores", c.args[0])
+	if err != nil {
+		return value{}, err
+	}
+	words := strings.Split(scaling.Answer(scaling.Machines(f.evidence.Prediction, c.args[0])), " ")
+	for i, word := range words {
+		name := strings.TrimSuffix(word, ",")
+		if slices.ContainsFunc(curves, func(c evidence.Curve) bool { return c.Variant == name }) {
+			words[i] = format.Code(name) + word[len(name):]
+		}
+	}
+	return textValue(strings.Join(words, " "), f.path), nil
 }
 
 // bestRate returns the highest rate among VARIANT,...@CORES.

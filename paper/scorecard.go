@@ -15,7 +15,7 @@ import (
 var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|sessions|store VARIANT [rival] [over=VARIANT] [in=scorecard]: over the baseline, the best other design, or a variant", (*engine).score},
 	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rival|rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
-	"curve":   {"curve work=VALUE VARIANT [low|interval]: speed-up in the curve over work of the default run", (*engine).curve},
+	"curve":   {"curve work=VALUE VARIANT [low|high|interval]: speed-up in the curve over work of the default run", (*engine).curve},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
@@ -115,7 +115,7 @@ func (e *engine) swept(c *call, s style) (value, error) {
 }
 
 func (e *engine) curve(c *call, s style) (value, error) {
-	low, interval, work := c.flag("low"), c.flag("interval"), c.opt("work")
+	low, high, interval, work := c.flag("low"), c.flag("high"), c.flag("interval"), c.opt("work")
 	if err := c.want("a variant"); err != nil {
 		return value{}, err
 	}
@@ -129,6 +129,8 @@ func (e *engine) curve(c *call, s style) (value, error) {
 			v := numValue(x.Median, s.number(x.Median), f.path)
 			if low {
 				v = numValue(x.Lo, s.number(x.Lo), f.path)
+			} else if high {
+				v = numValue(x.Hi, s.number(x.Hi), f.path)
 			} else if interval {
 				v = textValue(s.number(x.Lo)+" to "+s.number(x.Hi), f.path)
 			}

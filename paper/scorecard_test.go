@@ -31,7 +31,7 @@ func TestCurveKeys(t *testing.T) {
 	e := &engine{store: &store{files: []*file{{step: match(run.Command), run: run}}}}
 	for key, want := range map[string]string{
 		"work=0 epoch": "2.50", "work=20us epoch": "1.25", "work=20us sharded": "1.10",
-		"work=20us epoch interval": "1.25 to 1.25", "work=20us epoch low": "1.25",
+		"work=20us epoch interval": "1.25 to 1.25", "work=20us epoch low": "1.25", "work=20us epoch high": "1.25",
 		"work=5us epoch": "", "epoch": "", "work=0 nobody": "",
 	} {
 		if v, err := e.eval("curve " + key); v.text != want || (err == nil) != (want != "") {

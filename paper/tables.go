@@ -25,6 +25,7 @@ type table struct {
 // tables are the tables of the texts, by name.
 func tables() map[string]table {
 	return map[string]table{
+		"answers":   {"scorecard", answersTable},
 		"active":    {"main", activeTable},
 		"workloads": {"main", workloadTable},
 		"models":    {"main", workloadTable}, // a text has each name once

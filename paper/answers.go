@@ -1,0 +1,79 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+)
+
+// answersTable is the README's table of questions and answers. Its words must fit any figures, so a word such as
+// "loses" needs a check with [cells.below].
+func answersTable(out *cells, _ *file, _ *call, _ style) grid {
+	ratio := out.factor
+	ranged := func(key string) string {
+		return fmt.Sprintf("%s (%.2f to %.2f)", ratio(key), out.value(key+" low").num, out.value(key+" high").num)
+	}
+	endured := func(figure string) string {
+		epoch, lock := "endured "+figure+" epoch digits=2", "endured "+figure+" rwmutex digits=2"
+		out.below(lock, epoch)
+		return out.at("%s", epoch) + " against " + out.at("%s", lock)
+	}
+	heap := func(variant string) string {
+		return out.at("metric ycsb-a/rows=100000/hold=3s %s heap-growth-MiB in=reader digits=2", variant) + nbsp + "MiB"
+	}
+	const (
+		trace  = "bench trace EqualCalls/epoch/hekaton"
+		oldest = "times txn-horizon/oldest=active epoch/rwmutex threads=2"
+	)
+	out.below(trace+" high", "1")
+	out.below(oldest, "1")
+
+	g := grid{head: []string{"question", "answer"}, align: "ll"}
+	ask := func(question string, sentences ...string) {
+		g.rows = append(g.rows, []string{question, strings.Join(sentences, " ")})
+	}
+	ask("What do they gain in [the store](docs/workloads.md)?",
+		"`epoch` has "+ratio("score store epoch")+" the throughput of `rwmutex`,",
+		"and `sharded` has "+ratio("score store sharded")+".")
+	ask("And if a transaction has 20"+nbsp+"µs more work?",
+		"`epoch` has "+ranged("curve work=20us epoch")+" the throughput of `rwmutex`.")
+	ask("And on [many cores](docs/choosing.md#many-cores)?",
+		out.at("reach session-guarded/work=20us"), "That assumes that the rest of the engine scales perfectly.")
+	ask("What does [a real engine](paper/paper.md#82-does-that-hold-in-a-real-engine) gain?",
+		"Badger in memory has "+ratio("bench badger Transfer/mean")+" its own throughput with `pipeline`,",
+		"at the same isolation. Its mixes range from "+ratio("bench badger Transfer/least"),
+		"to "+ratio("bench badger Transfer/most")+".")
+	ask("What does [a long reader](docs/choosing.md#long-readers) cost?",
+		"In 3"+nbsp+"s, the heap grows by "+heap("epoch")+" with `epoch`, and by "+heap("rwmutex")+" with `rwmutex`.",
+		"Commit sequence numbers cause that difference, not the lock.")
+	ask("Is another design faster in the store?",
+		"In a longer benchmark, `epoch` has "+ranged("bench rivals Rivals/epoch/hekaton")+" the throughput of `hekaton`,",
+		"and "+ranged("bench rivals Rivals/epoch/osic")+" that of `osic`.",
+		"These models lack savepoints, recovery and serializable transactions.")
+	ask("[Where does `epoch` lose?](paper/paper.md#84-where-does-it-lose)",
+		"On a PostgreSQL trace with equal calls, it has "+ratio(trace)+" the throughput of `hekaton`.",
+		"If every transaction asks for the oldest active xid, it has "+ratio(oldest)+" that of `rwmutex`.")
+	ask("What does it cost to [take no lock](paper/paper.md#long-runs)?",
+		"Among "+out.at("endured goroutines epoch")+" busy goroutines, the slowest transaction of `epoch` takes",
+		endured("max")+" with `rwmutex`. Its heap peaks at "+endured("heap")+".")
+	g.note = out.note()
+	return g
+}
+
+// factor returns the value of a key as a ratio, with as many decimals as the verdict has.
+func (c *cells) factor(key string) string {
+	v := c.value(key)
+	if v.doubt != "" {
+		return fmt.Sprintf("%.2f×†", v.num)
+	}
+	return fmt.Sprintf("%.2f×", v.num)
+}
+
+// below fails the table unless the results show that a is less than b. Each is a key or a number.
+func (c *cells) below(a, b string) {
+	v, err := c.e.judge(a + " < " + b)
+	if err == nil && !v.holds {
+		err = fmt.Errorf("the results do not support %s < %s (%s): reword paper/answers.go", a, b, v.found)
+	}
+	c.err = cmp.Or(c.err, err)
+}

@@ -1,0 +1,122 @@
+package main
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/evidence"
+	"xidlab/internal/test/scorecardtest"
+)
+
+// TestAnswers changes the stored results behind the README's table. TestTexts checks the table of the unchanged ones.
+func TestAnswers(t *testing.T) {
+	s, err := openStore("../" + defaultResults)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e := &engine{store: s, compared: map[string]bool{}}
+	table := func() (value, error) { return e.eval(`table answers "Answers."`) }
+	of := func(step string) *file {
+		f, err := s.find(step)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return f
+	}
+	v, err := table()
+	if err != nil || strings.Contains(v.text, "†") {
+		t.Fatalf("%v\n%s", err, v.text)
+	}
+	for _, step := range []string{"scorecard", "cores", "badger", "reader", "rivals", "trace", "main", "endurance"} {
+		if !slices.Contains(v.from, of(step).path) {
+			t.Errorf("the sources %v lack the result of %s", v.from, step)
+		}
+	}
+
+	// Each swap turns one loss of epoch into something else, and a second call undoes that.
+	high := 1.01
+	trace, rows := of("trace").lines, of("main").run.Rows
+	card, _, err := e.card("endurance")
+	if err != nil {
+		t.Fatal(err)
+	}
+	epoch, lock := card.Line("epoch").Endurance, card.Line("rwmutex").Endurance
+	for key, swap := range map[string]func(){
+		"EqualCalls": func() {
+			line := trace[slices.IndexFunc(trace, func(l benchmarkLine) bool { return l.name == "EqualCalls/epoch/hekaton" })]
+			line.values["high"], high = high, line.values["high"]
+		},
+		"txn-horizon": func() {
+			for i, r := range rows {
+				if other, ok := map[string]string{"epoch": "rwmutex", "rwmutex": "epoch"}[r.Variant]; ok {
+					rows[i].Variant = other
+				}
+			}
+		},
+		"endured max":  func() { epoch.Latency, lock.Latency = lock.Latency, epoch.Latency },
+		"endured heap": func() { epoch.PeakHeap, lock.PeakHeap = lock.PeakHeap, epoch.PeakHeap },
+	} {
+		swap()
+		if _, err := table(); err == nil || !strings.Contains(err.Error(), key) {
+			t.Errorf("without the loss in %s: %v", key, err)
+		}
+		swap()
+	}
+
+	of("scorecard").run.Busy = true
+	if v, err := table(); err != nil || strings.Count(v.text, "×†") != 3 || !strings.Contains(v.text, "\n† Unreliable") {
+		t.Errorf("the figures of a busy machine: %v\n%s", err, v.text)
+	}
+	s.files = slices.DeleteFunc(s.files, func(f *file) bool { return f.step.name == "badger" })
+	if _, err := table(); err == nil || !strings.Contains(err.Error(), "no result of badger") {
+		t.Errorf("without a result: %v", err)
+	}
+}
+
+func TestHeadlineIsTheFirstSentence(t *testing.T) {
+	run := scorecardtest.Run(scorecardtest.Three()...)
+	f := &file{step: match(run.Command), run: run}
+	e := &engine{store: &store{files: []*file{f}}}
+	shown := func(part string) string {
+		v, err := e.eval("output " + part)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return strings.TrimSuffix(v.text, "```")
+	}
+	headline := shown("headline")
+	if !strings.HasPrefix(shown("summary"), headline) || !strings.Contains(headline, "Choose epoch: it has") ||
+		strings.Count(headline, ".\n") != 1 {
+		t.Errorf("the headline is\n%s", headline)
+	}
+	f.card.Gain.Unreliable = true
+	if got := shown("headline"); !strings.Contains(got, "unreliable") {
+		t.Errorf("the headline of disturbed samples is\n%s", got)
+	}
+}
+
+func TestReachCoversAllMachines(t *testing.T) {
+	on := func(machine string, lockRate float64) *evidence.Prediction {
+		p := &evidence.Prediction{Machine: evidence.Profile{Name: machine}}
+		for i, rate := range []float64{lockRate, 2, 2, 2} {
+			p.Curves = append(p.Curves, evidence.Curve{Variant: []string{"lock", "x", "y", "z"}[i], Workload: "w", Work: 20_000,
+				Points: []evidence.Point{{Cores: 1, Rate: 1}, {Cores: 2, Rate: rate}}})
+		}
+		return p
+	}
+	p := on("a", 2)
+	p.Others = append(p.Others, on("b", 1))
+	f := &file{step: &plan[slices.Index(order(), "cores")], evidence: &evidence.File{Prediction: p}}
+	e := &engine{store: &store{files: []*file{f}}}
+	const want = "Predicted at 20 µs: `lock` stops scaling at 1 core on b, but scales to 2 cores on a; " +
+		"`x`, `y` and `z` scale to 2 cores."
+	if v, err := e.eval("reach w"); err != nil || v.text != want {
+		t.Errorf("%q, %v", v.text, err)
+	}
+	for _, key := range []string{"reach", "reach other"} {
+		if v, err := e.eval(key); err == nil {
+			t.Errorf("%s: %q", key, v.text)
+		}
+	}
+}
