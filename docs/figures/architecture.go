@@ -13,7 +13,7 @@ var stages = []struct {
 }{
 	{"managers", []block{
 		{"built-in designs", []string{"variants"}},
-		{"your engine, adapted", []string{"core/xids", "core/timestamp"}},
+		{"your engine", []string{"core/xids", "core/timestamp"}},
 	}},
 	{"checks, measurements", []block{
 		{"checks", []string{"harness/check", "harness/explore"}},
