@@ -32,32 +32,51 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 	ask := func(question string, sentences ...string) {
 		g.rows = append(g.rows, []string{question, strings.Join(sentences, " ")})
 	}
-	ask("What do they gain in [the store](docs/workloads.md)?",
+	ask("What does leaving one lock gain in [the store](docs/workloads.md)?",
 		"`epoch` has "+ratio("score store epoch")+" the throughput of `rwmutex`,",
 		"and `sharded` has "+ratio("score store sharded")+".")
 	ask("And if a transaction has 20"+nbsp+"µs more work?",
-		"`epoch` has "+ranged("curve work=20us epoch")+" the throughput of `rwmutex`.")
-	ask("And on [many cores](docs/choosing.md#many-cores)?",
-		out.at("reach session-guarded/work=20us"), "That assumes that the rest of the engine scales perfectly.")
+		"In the plot's workload, `epoch` then has "+ranged("curve work=20us epoch"),
+		"instead of "+ratio("curve work=0 epoch")+".")
+	ask("And on [many cores](docs/choosing.md#many-cores)?", out.at("reach session-guarded/work=20us"),
+		"The machines are simulated, and the rest of the engine is assumed to scale perfectly.")
 	ask("What does [a real engine](paper/paper.md#82-does-that-hold-in-a-real-engine) gain?",
-		"Badger in memory has "+ratio("bench badger Transfer/mean")+" its own throughput with `pipeline`,",
-		"at the same isolation. Its mixes range from "+ratio("bench badger Transfer/least"),
-		"to "+ratio("bench badger Transfer/most")+".")
+		"Badger in memory has "+ranged("bench badger Transfer/mean")+" its own throughput with `pipeline`,",
+		"at the same isolation. Single workloads range from "+ratio("bench badger Transfer/least"),
+		"to "+ratio("bench badger Transfer/most")+", and "+out.withoutGain()+" show no gain.")
 	ask("What does [a long reader](docs/choosing.md#long-readers) cost?",
 		"In 3"+nbsp+"s, the heap grows by "+heap("epoch")+" with `epoch`, and by "+heap("rwmutex")+" with `rwmutex`.",
-		"Commit sequence numbers cause that difference, not the lock.")
+		"The numbered commits cause that difference, not the lock.")
 	ask("Is another design faster in the store?",
-		"In a longer benchmark, `epoch` has "+ranged("bench rivals Rivals/epoch/hekaton")+" the throughput of `hekaton`,",
+		"In a direct comparison, `epoch` has "+ranged("bench rivals Rivals/epoch/hekaton")+" the throughput of `hekaton`,",
 		"and "+ranged("bench rivals Rivals/epoch/osic")+" that of `osic`.",
 		"These models lack savepoints, recovery and serializable transactions.")
 	ask("[Where does `epoch` lose?](paper/paper.md#84-where-does-it-lose)",
-		"On a PostgreSQL trace with equal calls, it has "+ratio(trace)+" the throughput of `hekaton`.",
+		"In a replay of a PostgreSQL log, it has "+ratio(trace)+" the throughput of `hekaton` if both get the same calls.",
 		"If every transaction asks for the oldest active xid, it has "+ratio(oldest)+" that of `rwmutex`.")
 	ask("What does it cost to [take no lock](paper/paper.md#long-runs)?",
-		"Among "+out.at("endured goroutines epoch")+" busy goroutines, the slowest transaction of `epoch` takes",
-		endured("max")+" with `rwmutex`. Its heap peaks at "+endured("heap")+".")
+		"In one run of "+out.at("endured goroutines epoch")+" busy goroutines, the slowest transaction of `epoch` took",
+		endured("max")+" with `rwmutex`. The heap of `epoch` peaked at "+endured("heap")+".",
+		"Both grow with more goroutines.")
 	g.note = out.note()
 	return g
+}
+
+// withoutGain counts the mixes of Badger whose interval does not lie above 1, as in "2 of 8".
+func (c *cells) withoutGain() string {
+	const prefix = "Transfer/oracle/"
+	f, err := c.e.store.find("badger")
+	if err != nil {
+		c.err = cmp.Or(c.err, err)
+		return "–"
+	}
+	mixes, n := f.linesBelow(prefix), 0
+	for _, mix := range mixes {
+		if c.value("bench badger "+prefix+mix+" low").num <= 1 {
+			n++
+		}
+	}
+	return fmt.Sprint(n, " of ", len(mixes))
 }
 
 // factor returns the value of a key as a ratio, with as many decimals as the verdict has.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/scaling"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -65,7 +66,7 @@ func TestAnswers(t *testing.T) {
 	}
 
 	of("scorecard").run.Busy = true
-	if v, err := table(); err != nil || strings.Count(v.text, "×†") != 3 || !strings.Contains(v.text, "\n† Unreliable") {
+	if v, err := table(); err != nil || strings.Count(v.text, "×†") != 4 || !strings.Contains(v.text, "\n† Unreliable") {
 		t.Errorf("the figures of a busy machine: %v\n%s", err, v.text)
 	}
 	s.files = slices.DeleteFunc(s.files, func(f *file) bool { return f.step.name == "badger" })
@@ -113,6 +114,10 @@ func TestReachCoversAllMachines(t *testing.T) {
 		"`x`, `y` and `z` scale to 2 cores."
 	if v, err := e.eval("reach w"); err != nil || v.text != want {
 		t.Errorf("%q, %v", v.text, err)
+	}
+	own := testing.AllocsPerRun(10, func() { _, _ = e.reach(&call{args: []string{"w"}}, style{}) })
+	if needed := testing.AllocsPerRun(10, func() { scaling.Answer(scaling.Machines(p, "w")) }); own > 1.5*needed {
+		t.Errorf("%v allocations, but the sentence alone takes %v", own, needed)
 	}
 	for _, key := range []string{"reach", "reach other"} {
 		if v, err := e.eval(key); err == nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"testing"
 
 	"xidlab/harness/result"
@@ -36,6 +37,14 @@ func TestCurveKeys(t *testing.T) {
 	} {
 		if v, err := e.eval("curve " + key); v.text != want || (err == nil) != (want != "") {
 			t.Errorf("%s: %q, %v; want %q", key, v.text, err, want)
+		}
+	}
+	x := e.store.files[0].card.Values[1].Line("epoch").Speedup
+	x.Lo, x.Median, x.Hi = 1.1, 1.2, 1.4
+	for end, want := range map[string]float64{"low": 1.1, "": 1.2, "high": 1.4} {
+		v, err := e.eval("curve work=20us epoch " + end)
+		if err != nil || v.num != want || v.text != fmt.Sprintf("%.2f", want) {
+			t.Errorf("%q of a wide interval: %v, %q, %v", end, v.num, v.text, err)
 		}
 	}
 	run.Busy = true
