@@ -16,6 +16,7 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 	endured := func(figure string) string {
 		epoch, lock := "endured "+figure+" epoch digits=2", "endured "+figure+" rwmutex digits=2"
 		out.below(lock, epoch)
+		out.below(epoch, epoch+" in=thousand")
 		return out.at("%s", epoch) + " against " + out.at("%s", lock)
 	}
 	heap := func(variant string) string {
@@ -48,11 +49,12 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 		"In 3"+nbsp+"s, the heap grows by "+heap("epoch")+" with `epoch`, and by "+heap("rwmutex")+" with `rwmutex`.",
 		"The numbered commits cause that difference, not the lock.")
 	ask("Is another design faster in the store?",
-		"In a direct comparison, `epoch` has "+ranged("bench rivals Rivals/epoch/hekaton")+" the throughput of `hekaton`,",
-		"and "+ranged("bench rivals Rivals/epoch/osic")+" that of `osic`.",
+		"In a direct comparison, `epoch` has "+ranged("bench rivals Rivals/epoch/hekaton"),
+		"the throughput of `hekaton`, and "+ranged("bench rivals Rivals/epoch/osic")+" that of `osic`.",
 		"These models lack savepoints, recovery and serializable transactions.")
 	ask("[Where does `epoch` lose?](paper/paper.md#84-where-does-it-lose)",
-		"In a replay of a PostgreSQL log, it has "+ratio(trace)+" the throughput of `hekaton` if both get the same calls.",
+		"In a replay of a PostgreSQL log, it has "+ratio(trace)+" the throughput of `hekaton`",
+		"if both get the same calls.",
 		"If every transaction asks for the oldest active xid, it has "+ratio(oldest)+" that of `rwmutex`.")
 	ask("What does it cost to [take no lock](paper/paper.md#long-runs)?",
 		"In one run of "+out.at("endured goroutines epoch")+" busy goroutines, the slowest transaction of `epoch` took",
@@ -94,5 +96,5 @@ func (c *cells) below(a, b string) {
 	if err == nil && !v.holds {
 		err = fmt.Errorf("the results do not support %s < %s (%s): reword paper/answers.go", a, b, v.found)
 	}
-	c.err = cmp.Or(c.err, err)
+	c.err, c.from = cmp.Or(c.err, err), append(c.from, v.from...)
 }

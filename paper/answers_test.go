@@ -29,7 +29,7 @@ func TestAnswers(t *testing.T) {
 	if err != nil || strings.Contains(v.text, "†") {
 		t.Fatalf("%v\n%s", err, v.text)
 	}
-	for _, step := range []string{"scorecard", "cores", "badger", "reader", "rivals", "trace", "main", "endurance"} {
+	for step := range strings.FieldsSeq("scorecard cores badger reader rivals trace main endurance thousand") {
 		if !slices.Contains(v.from, of(step).path) {
 			t.Errorf("the sources %v lack the result of %s", v.from, step)
 		}
@@ -45,8 +45,8 @@ func TestAnswers(t *testing.T) {
 	epoch, lock := card.Line("epoch").Endurance, card.Line("rwmutex").Endurance
 	for key, swap := range map[string]func(){
 		"EqualCalls": func() {
-			line := trace[slices.IndexFunc(trace, func(l benchmarkLine) bool { return l.name == "EqualCalls/epoch/hekaton" })]
-			line.values["high"], high = high, line.values["high"]
+			i := slices.IndexFunc(trace, func(l benchmarkLine) bool { return l.name == "EqualCalls/epoch/hekaton" })
+			trace[i].values["high"], high = high, trace[i].values["high"]
 		},
 		"txn-horizon": func() {
 			for i, r := range rows {
@@ -66,7 +66,8 @@ func TestAnswers(t *testing.T) {
 	}
 
 	of("scorecard").run.Busy = true
-	if v, err := table(); err != nil || strings.Count(v.text, "×†") != 4 || !strings.Contains(v.text, "\n† Unreliable") {
+	v, err = table()
+	if err != nil || strings.Count(v.text, "×†") != 4 || !strings.Contains(v.text, "\n† Unreliable") {
 		t.Errorf("the figures of a busy machine: %v\n%s", err, v.text)
 	}
 	s.files = slices.DeleteFunc(s.files, func(f *file) bool { return f.step.name == "badger" })
@@ -101,8 +102,8 @@ func TestReachCoversAllMachines(t *testing.T) {
 	on := func(machine string, lockRate float64) *evidence.Prediction {
 		p := &evidence.Prediction{Machine: evidence.Profile{Name: machine}}
 		for i, rate := range []float64{lockRate, 2, 2, 2} {
-			p.Curves = append(p.Curves, evidence.Curve{Variant: []string{"lock", "x", "y", "z"}[i], Workload: "w", Work: 20_000,
-				Points: []evidence.Point{{Cores: 1, Rate: 1}, {Cores: 2, Rate: rate}}})
+			p.Curves = append(p.Curves, evidence.Curve{Variant: []string{"lock", "x", "y", "z"}[i], Workload: "w",
+				Work: 20_000, Points: []evidence.Point{{Cores: 1, Rate: 1}, {Cores: 2, Rate: rate}}})
 		}
 		return p
 	}

@@ -39,8 +39,10 @@ func TestCurveKeys(t *testing.T) {
 			t.Errorf("%s: %q, %v; want %q", key, v.text, err, want)
 		}
 	}
-	x := e.store.files[0].card.Values[1].Line("epoch").Speedup
-	x.Lo, x.Median, x.Hi = 1.1, 1.2, 1.4
+	for _, part := range e.store.files[0].card.Values {
+		x := part.Line("epoch").Speedup
+		x.Lo, x.Median, x.Hi = 1.1, 1.2, 1.4
+	}
 	for end, want := range map[string]float64{"low": 1.1, "": 1.2, "high": 1.4} {
 		v, err := e.eval("curve work=20us epoch " + end)
 		if err != nil || v.num != want || v.text != fmt.Sprintf("%.2f", want) {
