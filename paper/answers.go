@@ -39,8 +39,9 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 	ask("And if a transaction has 20"+nbsp+"µs more work?",
 		"In the plot's workload, `epoch` then has "+ranged("curve work=20us epoch"),
 		"instead of "+ratio("curve work=0 epoch")+".")
-	ask("And on [many cores](docs/choosing.md#many-cores)?", out.at("reach session-guarded/work=20us"),
-		"The machines are simulated, and the rest of the engine is assumed to scale perfectly.")
+	ask("And on [many cores](docs/choosing.md#many-cores)?",
+		out.at("reach session-guarded/work=20us rwmutex,sharded,epoch"),
+		"The rest of the engine is assumed to scale perfectly.")
 	ask("What does [a real engine](paper/paper.md#82-does-that-hold-in-a-real-engine) gain?",
 		"Badger in memory has "+ranged("bench badger Transfer/mean")+" its own throughput with `pipeline`,",
 		"at the same isolation. Single workloads range from "+ratio("bench badger Transfer/least"),

@@ -29,7 +29,7 @@ func TestAnswers(t *testing.T) {
 	if err != nil || strings.Contains(v.text, "†") {
 		t.Fatalf("%v\n%s", err, v.text)
 	}
-	for step := range strings.FieldsSeq("scorecard cores badger reader rivals trace main endurance thousand") {
+	for step := range strings.FieldsSeq("scorecard predict badger reader rivals trace main endurance thousand") {
 		if !slices.Contains(v.from, of(step).path) {
 			t.Errorf("the sources %v lack the result of %s", v.from, step)
 		}
@@ -98,29 +98,24 @@ func TestHeadlineIsTheFirstSentence(t *testing.T) {
 	}
 }
 
-func TestReachCoversAllMachines(t *testing.T) {
-	on := func(machine string, lockRate float64) *evidence.Prediction {
-		p := &evidence.Prediction{Machine: evidence.Profile{Name: machine}}
-		for i, rate := range []float64{lockRate, 2, 2, 2} {
-			p.Curves = append(p.Curves, evidence.Curve{Variant: []string{"lock", "x", "y", "z"}[i], Workload: "w",
-				Work: 20_000, Points: []evidence.Point{{Cores: 1, Rate: 1}, {Cores: 2, Rate: rate}}})
-		}
-		return p
+func TestReach(t *testing.T) {
+	p := &evidence.Prediction{Machine: evidence.Profile{Name: "chip"}}
+	for i, rate := range []float64{1, 2, 2, 2, 2} {
+		p.Curves = append(p.Curves, evidence.Curve{Variant: []string{"lock", "x", "y", "z", "other"}[i], Workload: "w",
+			Work: 20_000, Points: []evidence.Point{{Cores: 1, Rate: 1}, {Cores: 2, Rate: rate}}})
 	}
-	p := on("a", 2)
-	p.Others = append(p.Others, on("b", 1))
-	f := &file{step: &plan[slices.Index(order(), "cores")], evidence: &evidence.File{Prediction: p}}
+	f := &file{step: &plan[slices.Index(order(), "predict")], evidence: &evidence.File{Prediction: p}}
 	e := &engine{store: &store{files: []*file{f}}}
-	const want = "Predicted at 20 µs: `lock` stops scaling at 1 core on b, but scales to 2 cores on a; " +
-		"`x`, `y` and `z` scale to 2 cores."
-	if v, err := e.eval("reach w"); err != nil || v.text != want {
+	const want = "Predicted at 20 µs: `lock` stops scaling at 1 core; `x`, `y` and `z` scale to 2 cores. " +
+		"The simulated machine is `chip`."
+	if v, err := e.eval("reach w lock,x,y,z"); err != nil || v.text != want {
 		t.Errorf("%q, %v", v.text, err)
 	}
-	own := testing.AllocsPerRun(10, func() { _, _ = e.reach(&call{args: []string{"w"}}, style{}) })
+	own := testing.AllocsPerRun(10, func() { _, _ = e.reach(&call{args: []string{"w", "lock,x,y,z"}}, style{}) })
 	if needed := testing.AllocsPerRun(10, func() { scaling.Answer(scaling.Machines(p, "w")) }); own > 1.5*needed {
 		t.Errorf("%v allocations, but the sentence alone takes %v", own, needed)
 	}
-	for _, key := range []string{"reach", "reach other"} {
+	for _, key := range []string{"reach w", "reach v x", "reach w x,nobody"} {
 		if v, err := e.eval(key); err == nil {
 			t.Errorf("%s: %q", key, v.text)
 		}

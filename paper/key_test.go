@@ -120,7 +120,7 @@ func TestUnknownKeys(t *testing.T) {
 		{"ns txn epoch now threads=1", `does not accept "now"`},
 		{"ns txn", "needs a workload and a variant"},
 		{"ns txn epoch threads=1 in=gc", "has no result of gc: make it with"},
-		{"ns txn epoch threads=1 in=never", `no result named "never"; choose from badger, check, cores, costs`},
+		{"ns txn epoch threads=1 in=never", `no result named "never"; choose from badger, check, costs`},
 		{"ns txn epoch threads=1 digits=12", "give 1 to 9"},
 		{"latency txn epoch begin 0.5 threads=1", "choose from commit"},
 		{"latency txn epoch commit 0.75 threads=1", "choose from 0.5, 0.99, 0.999"},

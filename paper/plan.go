@@ -26,6 +26,9 @@ type step struct {
 
 const lengthLoads = "ycsb-a/ops=1,ycsb-a/ops=4,ycsb-a/ops=16,ycsb-a/ops=64,ycsb-b/ops=1,ycsb-b/ops=4,ycsb-b/ops=16,ycsb-b/ops=64"
 
+// predictedLoads are in one prediction, because a report shows only the newest.
+const predictedLoads = "txn-snapshot/active=0,session-guarded,session-guarded/work=20us"
+
 const partVariants = "epoch,epoch/padding=false,epoch/block=1,epoch/block=8,epoch/block=512," +
 	"sharded,sharded/shards=1,sharded/shards=16,sharded/shards=64"
 
@@ -94,9 +97,7 @@ var plan = []step{
 	{name: "isolation", usual: 30 * time.Second, about: "anomalies at each isolation level",
 		args: []string{"check", "-isolation"}},
 	{name: "predict", usual: 2 * time.Minute, about: "predicted throughput on a simulated machine",
-		args: []string{"predict", "-machine=graviton2"}},
-	{name: "cores", usual: time.Minute, about: "where the three main designs are predicted to stop scaling",
-		args: []string{"predict", "-variant=rwmutex,sharded,epoch", "-workload=session-guarded/work=20us"}},
+		args: []string{"predict", "-machine=graviton2", "-workload=" + predictedLoads}},
 	{name: "validation", usual: time.Minute, input: "scorecard", mayMiss: true, about: "errors of the simulated machine",
 		args: []string{"predict", "-validate"}},
 	{name: "selftest", usual: time.Hour, long: true, about: "error rates of the regression gate",

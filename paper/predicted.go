@@ -16,7 +16,7 @@ import (
 func predictionVerbs() map[string]verb {
 	return map[string]verb{
 		"predicted": {"predicted WORKLOAD VARIANT@CORES[/VARIANT,...@CORES] [in=predict]: a rate, or its ratio to the best of others", (*engine).predicted},
-		"reach":     {"reach WORKLOAD: how far each variant is predicted to scale, in a sentence", (*engine).reach},
+		"reach":     {"reach WORKLOAD VARIANT,...: how far each is predicted to scale, in sentences", (*engine).reach},
 		"crossover": {"crossover WORKLOAD", func(e *engine, c *call, _ style) (value, error) {
 			if err := c.want("a workload"); err != nil {
 				return value{}, err
@@ -83,23 +83,30 @@ func (e *engine) predicted(c *call, s style) (value, error) {
 	return numValue(rate/other, s.number(rate/other), f.path), err
 }
 
-// reach returns the first sentence of xbench predict, for the step "cores".
+// reach returns the first sentence of xbench predict for some variants, and names the simulated machine.
 func (e *engine) reach(c *call, _ style) (value, error) {
-	if err := c.want("a workload"); err != nil {
+	if err := c.want("a workload", "variants"); err != nil {
 		return value{}, err
 	}
-	curves, f, err := e.curves("cores", c.args[0])
+	curves, f, err := e.curves("predict", c.args[0])
 	if err != nil {
 		return value{}, err
 	}
-	words := strings.Split(scaling.Answer(scaling.Machines(f.evidence.Prediction, c.args[0])), " ")
+	names, on := strings.Split(c.args[1], ","), scaling.Machine{Prediction: f.evidence.Prediction}
+	for _, name := range names {
+		i := slices.IndexFunc(curves, func(c evidence.Curve) bool { return c.Variant == name })
+		if i < 0 {
+			return value{}, fmt.Errorf("%s was not predicted on %s", name, c.args[0])
+		}
+		on.Curves = append(on.Curves, curves[i])
+	}
+	words := strings.Split(scaling.Answer([]scaling.Machine{on}), " ")
 	for i, word := range words {
-		name := strings.TrimSuffix(word, ",")
-		if slices.ContainsFunc(curves, func(c evidence.Curve) bool { return c.Variant == name }) {
+		if name := strings.TrimSuffix(word, ","); slices.Contains(names, name) {
 			words[i] = format.Code(name) + word[len(name):]
 		}
 	}
-	return textValue(strings.Join(words, " "), f.path), nil
+	return textValue(strings.Join(words, " ")+" The simulated machine is "+format.Code(on.Machine.Name)+".", f.path), nil
 }
 
 // bestRate returns the highest rate among VARIANT,...@CORES.

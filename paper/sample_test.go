@@ -122,7 +122,7 @@ func sampleResults(t testing.TB, dir string) {
 				{Name: "serializable", Supported: true, Runs: 4, Committed: 90, Refused: 5},
 			}},
 		}}},
-		{Kind: evidence.KindPrediction, Command: []string{"xbench", "predict", "-machine=graviton2", "-save", "x"}, Prediction: &evidence.Prediction{Machine: profile, Curves: []evidence.Curve{
+		{Kind: evidence.KindPrediction, Command: []string{"xbench", "predict", "-machine=graviton2", "-workload=" + predictedLoads, "-save", "x"}, Prediction: &evidence.Prediction{Machine: profile, Curves: []evidence.Curve{
 			curve("rwmutex", 8e6, 2e6), curve("sharded", 6e6, 3e6), curve("epoch", 4e6, 60e6),
 		}}},
 		{Kind: evidence.KindSelfTest, Command: []string{"xbench", "gate", "-self-test", "-save", "x"}, SelfTest: &evidence.SelfTest{
