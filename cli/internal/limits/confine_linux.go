@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime"
 	"strconv"
 
 	"golang.org/x/sys/unix"
@@ -30,6 +31,9 @@ func setAffinity(cpus []int) error {
 	done := map[int]bool{}
 	for known := -1; known < len(done); {
 		known = len(done)
+		// A thread that is being created has its mask before it is listed. This call stops the world, which waits
+		// until each such thread runs.
+		runtime.ReadMemStats(new(runtime.MemStats))
 		threads, err := os.ReadDir("/proc/self/task")
 		if err != nil {
 			return err

@@ -3,7 +3,10 @@ package limits
 import (
 	"runtime"
 	"slices"
+	"sync"
 	"testing"
+
+	"xidlab/internal/test/testsize"
 )
 
 // newThread returns a function that asks a thread of its own for its CPUs.
@@ -41,4 +44,34 @@ func TestConfineReachesEveryThread(t *testing.T) {
 	expect("confined", all[len(all)-1:])
 	undo()
 	expect("afterwards", all)
+}
+
+// Each goroutine starts the next one, so the runtime creates threads while Confine lists them.
+func TestConfineReachesThreadsThatAreStarting(t *testing.T) {
+	all := Allowed()
+	for round := range testsize.Pick(100, 2000) {
+		want, confined := all[round%len(all):][:1], make(chan struct{})
+		var threads sync.WaitGroup
+		var start func(more int)
+		start = func(more int) {
+			runtime.LockOSThread() // the thread ends with the goroutine, so the next round needs new ones
+			if more > 0 {
+				threads.Go(func() { start(more - 1) })
+			}
+			<-confined
+			if got := Allowed(); !slices.Equal(got, want) {
+				t.Errorf("in round %d, a thread may use %v, want %v", round, got, want)
+			}
+		}
+		threads.Go(func() { start(16) })
+		for range round % 500 { // varies how far they have got
+			runtime.Gosched()
+		}
+		undo, err := Confine(want)
+		close(confined)
+		if threads.Wait(); err != nil {
+			t.Fatal(err)
+		}
+		undo()
+	}
 }
