@@ -44,12 +44,12 @@ func openExclusions(f File, newer []File) []string {
 	if f.Run == nil {
 		return nil
 	}
-	measured := slices.Concat(f.Run.Variants(), f.Run.StoreRun().Variants())
+	own := verdict.Variants(f.Run)
 	return verdict.Only(f.Run.About().Excluded, func(variant string) bool {
 		passes := func(n File) bool {
 			return verdicts(n.Evidence)[variant].Mark == Good || narrow(n.Evidence) && passedSome(n.Evidence, variant)
 		}
-		return slices.Contains(measured, variant) && !slices.ContainsFunc(newer, passes)
+		return slices.Contains(own, variant) && !slices.ContainsFunc(newer, passes)
 	})
 }
 

@@ -50,6 +50,32 @@ func Violations(r *result.Run) (list []Violation) {
 	return list
 }
 
+// Variants returns those that have a line in the verdict of r. Some may have no samples, such as one that cannot run
+// the workloads.
+func Variants(r *result.Run) (names []string) {
+	add := func(variant string) {
+		if !slices.Contains(names, variant) {
+			names = append(names, variant)
+		}
+	}
+	for _, check := range r.Checks {
+		add(check.Variant)
+	}
+	for _, variant := range slices.Concat(r.Variants(), r.StoreRun().Variants()) {
+		add(variant)
+	}
+	for _, skip := range r.Skipped {
+		add(skip.Variant)
+	}
+	for _, v := range Violations(r) {
+		add(v.Variant)
+	}
+	for _, e := range r.Endurance {
+		add(e.Variant)
+	}
+	return names
+}
+
 // Failed returns the variants that violated the contract, in r or according to another file.
 func Failed(r *result.Run) []string {
 	failed := slices.Clone(r.About().Excluded)
@@ -88,27 +114,16 @@ func read(r *result.Run, at string) *decider {
 	}
 	failed := Failed(r)
 	d := &decider{Verdict: &Verdict{Run: r.Without(failed), Rule: ruleOf(r)}, at: at, facts: r.About()}
-	line := func(variant string) *Line {
-		if facts := r.AboutVariant(variant); d.Line(variant) == nil {
-			d.Lines = append(d.Lines, &Line{Variant: variant, DesignFacts: facts, means: map[Setting]rank.Entry{},
-				Failed: slices.Contains(failed, variant), Users: facts.Adapted || r.Designs.Of(variant).Source != ""})
-		}
-		return d.Line(variant)
+	for _, variant := range Variants(r) {
+		facts := r.AboutVariant(variant)
+		d.Lines = append(d.Lines, &Line{Variant: variant, DesignFacts: facts, means: map[Setting]rank.Entry{},
+			Failed: slices.Contains(failed, variant), Users: facts.Adapted || r.Designs.Of(variant).Source != ""})
 	}
 	for i, check := range r.Checks {
-		line(check.Variant).Check = &r.Checks[i]
-	}
-	for _, variant := range slices.Concat(r.Variants(), r.StoreRun().Variants()) {
-		line(variant)
-	}
-	for _, skip := range r.Skipped {
-		line(skip.Variant)
-	}
-	for _, v := range Violations(r) {
-		line(v.Variant)
+		d.Line(check.Variant).Check = &r.Checks[i]
 	}
 	for i, e := range d.Run.Endurance {
-		line(e.Variant).Endurance = &d.Run.Endurance[i]
+		d.Line(e.Variant).Endurance = &d.Run.Endurance[i]
 	}
 	if len(d.Lines) == 0 {
 		return nil

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/sheet"
 	"xidlab/harness"
 	"xidlab/harness/evidence"
@@ -139,6 +140,35 @@ func TestASavedCheckExcludesInEveryOutput(t *testing.T) {
 	excluded(alone, true)
 	saveCheck(t, dir, r, time.Hour, "")
 	excluded(after, false)
+}
+
+// hekaton has only sessions, so it skips txn.
+func TestASavedCheckExcludesAVariantWithoutSamples(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const dir, want = "out", "Not recommended: hekaton violates"
+	expect, run := withRivals(t), strings.Join(brief(dir, "-workload", "txn", "-variant", "rwmutex,epoch,hekaton"), " ")
+	expect(run, exit.OK)
+	before := resultFile(t, dir)
+	r, files := loadRun(t, before), sample.Evidence()
+	if slices.Contains(r.Variants(), "hekaton") {
+		t.Fatal("hekaton has samples")
+	}
+	failed := files[slices.IndexFunc(files, func(f *evidence.File) bool { return f.Kind == evidence.KindCheck })]
+	failed.Started, failed.Env, failed.Check.Subjects = r.Started.Add(-time.Hour), r.Env, failed.Check.Subjects[:1]
+	failed.Check.Subjects[0].Subject, failed.Check.Subjects[0].Violation = "hekaton", "lost commit"
+	if _, err := failed.Write(dir); err != nil {
+		t.Fatal(err)
+	}
+	expect(run, exit.OK, want)
+
+	after, err := result.Newest(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	testfile.Write(t, "alone.json", testfile.Read(t, after))
+	for _, source := range []string{dir, before, "alone.json"} {
+		expect("report -o r.md "+source, exit.OK, want)
+	}
 }
 
 //ci:skip race,fallbacks -- It mostly fills stores.

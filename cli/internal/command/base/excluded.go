@@ -42,9 +42,9 @@ func (inv *Invocation) Judged(r *result.Run, file string) *result.Run {
 	for _, v := range verdict.Violations(r) {
 		own = append(own, v.Variant)
 	}
-	measured := slices.Concat(r.Variants(), r.StoreRun().Variants())
+	variants := verdict.Variants(r)
 	excluded := report.Excluded(append(inv.SavedEvidence(file), report.File{Run: r}))
 	return verdict.Excluding(r, verdict.Only(excluded, func(v string) bool {
-		return slices.Contains(measured, v) && !slices.Contains(own, v)
+		return slices.Contains(variants, v) && !slices.Contains(own, v)
 	}))
 }

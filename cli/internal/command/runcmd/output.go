@@ -32,11 +32,7 @@ func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw boo
 	var fileErr error
 	if plan.output.costs == nil && len(r.Measured()) > 0 {
 		files := append(inv.SavedEvidence(stem), report.File{Path: rec.JSONPath(), Run: r})
-		own := slices.Concat(r.Variants(), r.StoreRun().Variants())
-		for _, v := range verdict.Violations(r) {
-			own = append(own, v.Variant)
-		}
-		page, err := report.New(files, report.Options{Variants: base.Described(inv.Known()), Only: own})
+		page, err := report.New(files, report.Options{Variants: base.Described(inv.Known()), Only: verdict.Variants(r)})
 		if fileErr = err; err == nil {
 			for _, sentence := range page.Answer {
 				answer = append(answer, sentence.Plain())
