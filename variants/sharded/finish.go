@@ -18,9 +18,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 
 // Commit implements [core.Manager]. It takes O(1) if x is in its shard's window, and otherwise
 // O(log n) amortised, where n is the number of active Xids in that shard.
-func (m *Manager) Commit(x core.Xid) error {
-	return m.commitOne(x, m.bound()) // the bound is a likely cache miss, so it is not read under the lock
-}
+func (m *Manager) Commit(x core.Xid) error { return m.commitOne(x, core.None) }
 
 // commitOne commits x. The caller knows that every Xid below allocated is allocated.
 func (m *Manager) commitOne(x, allocated core.Xid) error {
@@ -30,7 +28,8 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 		s.mu.Unlock()
 		return registered("commit", x)
 	}
-	if x < allocated && s.isNext(x) {
+	// Reading the bound before the lock makes txn with two threads up to 1.8 times as slow on an AMD EPYC.
+	if s.isNext(x) && (x < allocated || x < m.bound()) {
 		s.moveBase(x + m.stride())
 		s.mu.Unlock()
 		return nil

@@ -49,7 +49,11 @@ type hint struct {
 // follow, and it publishes its view for them.
 func (m *Manager) snapshot(snap *core.Snapshot, self core.Xid, buffer []window, at uint64, stable bool) {
 	var c cut
-	windows := m.collect(&c, buffer, at, stable)
+	n, ok := m.read(&c, m.backlog.Load(), buffer, at, stable) // the first try of collect, without a call
+	windows := buffer[:n]
+	if !ok {
+		windows = m.collect(&c, buffer, at, false)
+	}
 	hint := &m.hints[sync.Local(len(m.hints))].at
 	quiet := hint.Load() == c.at
 	atomic.StorePlain(hint, c.at)
@@ -82,10 +86,8 @@ func (m *Manager) versions() (sum uint64, stable bool) {
 func (m *Manager) collect(c *cut, buffer []window, at uint64, stable bool) []window {
 	for try := 1; ; try++ {
 		b := m.backlog.Load()
-		if stable {
-			if n, ok := m.read(c, b, buffer, at); ok {
-				return buffer[:n]
-			}
+		if n, ok := m.read(c, b, buffer, at, stable); ok {
+			return buffer[:n]
 		}
 		stale := b.relisted != m.relisted.Load()
 		if try == ledger.CollectTries || stale && try > 1 && b.large() {
@@ -104,13 +106,16 @@ func (m *Manager) collect(c *cut, buffer []window, at uint64, stable bool) []win
 		b = m.renew(true)
 	}
 	at, _ = m.versions()
-	n, _ := m.read(c, b, buffer, at)
+	n, _ := m.read(c, b, buffer, at, true)
 	return buffer[:n]
 }
 
-// read is the second pass, after a first one with the sum at. It reports whether c, b and the first n windows of buffer
-// are the state of the moment at which it read next.
-func (m *Manager) read(c *cut, b *backlog, buffer []window, at uint64) (n int, ok bool) {
+// read is the second pass, after a first one that returned at and stable. It reports whether c, b and the first n
+// windows of buffer are the state of the moment at which it read next.
+func (m *Manager) read(c *cut, b *backlog, buffer []window, at uint64, stable bool) (n int, ok bool) {
+	if !stable { // I4: a shard was in the middle of a change
+		return 0, false
+	}
 	high := m.bound() // after every version of the first pass, and before every version of the second
 	aborted := core.Xid(m.aborted.Load())
 	if b.relisted != m.relisted.Load() { // I5

@@ -225,7 +225,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 }
 
 func (m *Manager) Commit(x core.Xid) error {
-	return m.commitOne(x, m.bound())
+	return m.commitOne(x, core.None)
 }
 
 func (m *Manager) commitOne(x, allocated core.Xid) error {
@@ -243,7 +243,7 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 		}
 	}
 	if fault.On == "sharded/commits-unallocated" && (s.isNext(x)) ||
-		fault.On != "sharded/commits-unallocated" && (x < allocated && s.isNext(x)) {
+		fault.On != "sharded/commits-unallocated" && (s.isNext(x) && (x < allocated || x < m.bound())) {
 		s.moveBase(x + m.stride())
 		s.mu.Unlock()
 		return nil
@@ -1686,7 +1686,11 @@ type hint struct {
 
 func (m *Manager) snapshot(snap *core.Snapshot, self core.Xid, buffer []window, at uint64, stable bool) {
 	var c cut
-	windows := m.collect(&c, buffer, at, stable)
+	n, ok := m.read(&c, m.backlog.Load(), buffer, at, stable)
+	windows := buffer[:n]
+	if !ok {
+		windows = m.collect(&c, buffer, at, false)
+	}
 	hint := &m.hints[sync.Local(len(m.hints))].at
 	quiet := hint.Load() == c.at
 	atomic.StorePlain(hint, c.at)
@@ -1716,11 +1720,8 @@ func (m *Manager) versions() (sum uint64, stable bool) {
 func (m *Manager) collect(c *cut, buffer []window, at uint64, stable bool) []window {
 	for try := 1; ; try++ {
 		b := m.backlog.Load()
-		if fault.On == "sharded/odd-accepted" && (stable || true) ||
-			fault.On != "sharded/odd-accepted" && (stable) {
-			if n, ok := m.read(c, b, buffer, at); ok {
-				return buffer[:n]
-			}
+		if n, ok := m.read(c, b, buffer, at, stable); ok {
+			return buffer[:n]
 		}
 		stale := b.relisted != m.relisted.Load()
 		if try == ledger.CollectTries || stale && try > 1 && b.large() {
@@ -1738,7 +1739,7 @@ func (m *Manager) collect(c *cut, buffer []window, at uint64, stable bool) []win
 			b = m.renew(false)
 		}
 		at, _ = m.versions()
-		n, _ := m.read(c, b, buffer, at)
+		n, _ := m.read(c, b, buffer, at, true)
 		return buffer[:n]
 	} else {
 		m.lock()
@@ -1748,12 +1749,16 @@ func (m *Manager) collect(c *cut, buffer []window, at uint64, stable bool) []win
 			b = m.renew(true)
 		}
 		at, _ = m.versions()
-		n, _ := m.read(c, b, buffer, at)
+		n, _ := m.read(c, b, buffer, at, true)
 		return buffer[:n]
 	}
 }
 
-func (m *Manager) read(c *cut, b *backlog, buffer []window, at uint64) (n int, ok bool) {
+func (m *Manager) read(c *cut, b *backlog, buffer []window, at uint64, stable bool) (n int, ok bool) {
+	if fault.On == "sharded/odd-accepted" && (!stable && false) ||
+		fault.On != "sharded/odd-accepted" && (!stable) {
+		return 0, false
+	}
 	high := m.bound()
 	aborted := core.Xid(m.aborted.Load())
 	if fault.On == "sharded/stale-backlog" && (false) ||
@@ -1987,4 +1992,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0x9cf0debf9ecfd661
+const Edits = 0xa69b259363495a95
