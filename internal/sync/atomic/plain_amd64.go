@@ -12,4 +12,7 @@ import "unsafe"
 // The Go memory model does not promise this. It rests on amd64's total store order, and on
 // the compiler not moving a store across an atomic operation. The explorer checks
 // callers against that model; other processors and the race detector get an atomic store.
-func StorePlain(a *Uint64, v uint64) { *(*uint64)(unsafe.Pointer(a)) = v }
+func StorePlain(a *Uint64, v uint64) {
+	*(*uint64)(unsafe.Pointer(a)) = v
+	a.Load() // the compiler would otherwise delete this store if another one to a follows
+}
