@@ -4,12 +4,16 @@
 package managed
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"io"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/dgraph-io/badger/v4"
+	"github.com/dgraph-io/badger/v4/pb"
 
 	"xidlab/variants/pipeline"
 )
@@ -37,22 +41,47 @@ type DB struct {
 
 // Open opens or creates a database, as in Open(badger.DefaultOptions(dir), Pipeline).
 func Open(o badger.Options, start func(recovered uint64) Engine) (*DB, error) {
+	return Restore(o, start)
+}
+
+// Restore is like [Open], but first loads backups of a DB or of an ordinary Badger. Give it an empty directory, a full
+// backup, and then the incremental ones. After an error, the directory may hold a part of the rows.
+func Restore(o badger.Options, start func(recovered uint64) Engine, backups ...io.Reader) (*DB, error) {
 	db, err := badger.OpenManaged(o)
 	if err != nil {
 		return nil, err
 	}
+	const pendingWrites = 16
+	for i, backup := range backups {
+		if err := db.Load(backup, pendingWrites); err != nil {
+			return nil, errors.Join(fmt.Errorf("loading backup %d: %w", i+1, err), db.Close())
+		}
+	}
 	// Badger has dropped any partly written commit from its log. An engine that began at 0 would show no row.
-	return &DB{badger: db, engine: start(db.MaxVersion())}, nil
+	recovered := db.MaxVersion()
+	db.SetDiscardTs(recovered)
+	return &DB{badger: db, engine: start(recovered), discarded: recovered}, nil
 }
 
-// Badger returns the database for maintenance, such as Sync or RunValueLogGC. Use only View and Update for the rows.
+// Badger returns the database for maintenance, such as Sync, Flatten, DropPrefix or RunValueLogGC. The following
+// methods are unsupported, because they panic or bypass the engine. All others work as in an ordinary Badger.
+//
+//   - View, NewTransaction, NewTransactionAt: use [DB.View] or [DB.Update].
+//   - Update, NewWriteBatch, NewWriteBatchAt, NewManagedWriteBatch: use [DB.Update].
+//   - GetSequence, GetMergeOperator: read and write the row in [DB.Update].
+//   - Backup, StreamDB: use [DB.Backup].
+//   - Load, NewKVLoader, NewStreamWriter: use [Restore].
+//   - Subscribe: use [DB.Subscribe].
+//   - NewStream, NewStreamAt, PrintHistogram: iterate in [DB.View].
+//   - SetDiscardTs, Close: leave both to the DB, and call [DB.Close].
 func (db *DB) Badger() *badger.DB { return db.badger }
 
 // Close closes the database. All transactions must have ended.
 func (db *DB) Close() error {
 	if e, ok := db.engine.(interface{ Close() }); ok {
-		e.Close()
+		defer e.Close() // subscribers use the engine until Badger is closed
 	}
+	db.discardNow()
 	return db.badger.Close()
 }
 
@@ -62,8 +91,8 @@ func (db *DB) View(body func(*badger.Txn) error) error { return db.transact(fals
 // Update runs body in a transaction, and commits it unless body returns an error. After [badger.ErrConflict], the
 // caller may try again.
 //
-// If Badger fails to write, this and all later updates panic. End the process without Close then, because Close would
-// store the rows that were written so far.
+// If Badger fails before it has written a row, as with 4 GiB of values, Update returns the error. If it fails later,
+// this and all later updates panic. End the process without Close then, because Close would store the written rows.
 //
 // body must close its iterators, and must not commit or discard the transaction. Badger reports those mistakes only
 // inside the commit, so they stop all later updates too.
@@ -76,6 +105,54 @@ func (db *DB) Update(body func(*badger.Txn) error) error {
 	})
 	db.discard()
 	return err
+}
+
+// Backup writes the versions above since from one snapshot, in Badger's format. Give 0 for a full backup. Give the
+// result, without adding 1, for the next incremental one.
+//
+// As in Badger, a compaction can remove the record of a delete, and an incremental backup then misses that delete.
+// If that record was the newest version, timestamps repeat after reopening, and the backup also misses those updates.
+// So take a full backup after deletes.
+func (db *DB) Backup(w io.Writer, since uint64) (next uint64, err error) {
+	err = db.View(func(txn *badger.Txn) (err error) { // the reader keeps the snapshot's versions from being discarded
+		if txn.ReadTs() > since { // a stream at 0 panics
+			stream := db.badger.NewStreamAt(txn.ReadTs())
+			stream.SinceTs = since
+			next, err = stream.Backup(w, since)
+		}
+		return err
+	})
+	return max(next, since), err
+}
+
+// Subscribe is like [badger.DB.Subscribe]. It calls announce only when View sees the commits of those rows.
+func (db *DB) Subscribe(ctx context.Context, announce func(*badger.KVList) error, matches []pb.Match) error {
+	if announce == nil {
+		return badger.ErrNilCallback
+	}
+	return db.badger.Subscribe(ctx, func(rows *badger.KVList) error {
+		var newest uint64
+		for _, row := range rows.Kv {
+			newest = max(newest, row.Version)
+		}
+		// The rows are written, so their commits are about to end. An empty commit could wait without polling. But it
+		// would also wait for later commits, which Badger blocks while a subscriber is behind.
+		for !db.badger.IsClosed() && db.visible() < newest {
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			case <-time.After(50 * time.Microsecond):
+			}
+		}
+		return announce(rows)
+	}, matches)
+}
+
+// visible returns the timestamp of a new reader.
+func (db *DB) visible() uint64 {
+	ts := db.engine.StartRead()
+	db.engine.EndRead(ts)
+	return ts
 }
 
 func (db *DB) transact(update bool, body func(*badger.Txn) error) error {
@@ -94,10 +171,11 @@ func (db *DB) transact(update bool, body func(*badger.Txn) error) error {
 //
 // Badger reports a conflict only to the callback, so the step refuses nothing. Such a commit is published without rows.
 func (db *DB) commit(txn *badger.Txn) (err error) {
+	ended := txn.SetEntry(&noEntry) == badger.ErrDiscardedTxn // body may then have written rows at any timestamp
 	written := make(chan error, 1)
 	queue := func(ts uint64) error { return txn.CommitAt(ts, func(err error) { written <- err }) }
-	wait := func(uint64) {
-		if err = <-written; err != nil && !wroteNothing(err) {
+	wait := func(ts uint64) {
+		if err = <-written; err != nil && !wroteNothing(err) && (ended || db.hasRows(ts)) {
 			panic(fmt.Errorf("writing to Badger: %w", err)) // stops the engine, so that no reader sees half the rows
 		}
 	}
@@ -107,10 +185,24 @@ func (db *DB) commit(txn *badger.Txn) (err error) {
 	return err
 }
 
+// Badger refuses noEntry without changing it or the transaction. Its error tells whether the transaction has ended.
+var noEntry badger.Entry
+
 // wroteNothing reports whether Badger has rejected a commit before it queued any row.
 func wroteNothing(err error) bool {
 	return errors.Is(err, badger.ErrConflict) || errors.Is(err, badger.ErrTxnTooBig) ||
 		errors.Is(err, badger.ErrBlockedWrites)
+}
+
+// hasRows reports whether Badger holds a row of the commit ts. The size of a commit cannot decide that, because Badger
+// fails all commits in the batch of one that is too large.
+func (db *DB) hasRows(ts uint64) bool {
+	txn := db.badger.NewTransactionAt(ts, false)
+	defer txn.Discard()
+	rows := txn.NewIterator(badger.IteratorOptions{AllVersions: true, SinceTs: ts - 1})
+	defer rows.Close()
+	rows.Rewind()
+	return rows.Valid()
 }
 
 // Badger compares each commit with all commits above the discard timestamp, so that must advance often.
@@ -118,7 +210,13 @@ const discardEvery = 32
 
 // discard follows each update, and now and then tells Badger which versions no reader needs.
 func (db *DB) discard() {
-	if db.updates.Add(1)%discardEvery != 0 || db.badger.IsClosed() || !db.discarding.TryLock() {
+	if db.updates.Add(1)%discardEvery == 0 {
+		db.discardNow()
+	}
+}
+
+func (db *DB) discardNow() {
+	if db.badger.IsClosed() || !db.discarding.TryLock() {
 		return
 	}
 	defer db.discarding.Unlock()
