@@ -99,7 +99,7 @@ func TestResult(t *testing.T) {
 		run := load(t, "result.json", result.Load)
 		holds(t, run, testfile.Read(t, "result.json"))
 		writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
-	}, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471")
+	}, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea")
 }
 
 func TestCompressedResult(t *testing.T) {
@@ -117,6 +117,11 @@ func TestResultWithWork(t *testing.T) {
 	holds(t, load(t, "work-result.json", result.Load), testfile.Read(t, "work-result.json"))
 }
 
+func TestResultWithExclusion(t *testing.T) {
+	unpack(t, "a40abbea")
+	holds(t, load(t, "excluded-result.json", result.Load), testfile.Read(t, "excluded-result.json"))
+}
+
 func TestEvidence(t *testing.T) {
 	for release, kinds := range map[string][]string{
 		"8fed4c3":  {"explore", "mistakes", "mutants", "check", "isolation", "selftest"},
@@ -125,6 +130,7 @@ func TestEvidence(t *testing.T) {
 		"9177428":  {"check"},
 		"088adb4e": {"check"},
 		"e7292471": {"check"},
+		"a40abbea": {"explore", "check", "prediction"},
 	} {
 		eachRelease(t, func(t *testing.T) {
 			for _, kind := range kinds {
@@ -163,7 +169,7 @@ func TestFailedRecording(t *testing.T) {
 }
 
 func TestGate(t *testing.T) {
-	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471")
+	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea")
 }
 
 func opensGateFiles(t *testing.T) {

@@ -45,6 +45,8 @@ func TestReplaysOfLaterReleases(t *testing.T) {
 		{"088adb4e", "epoch/csn-from-clock", "csn-overtaken", breach},
 		{"e7292471", "rwmutex/group-one-by-one", "group", explore.NotLinearizable},
 		{"e7292471", "pipeline/overtakes", "only-order", explore.NotLinearizable},
+		{"a40abbea", "rwmutex/group-one-by-one", "group", explore.NotLinearizable},
+		{"a40abbea", "sharded/single-collect", "snapshot-chased", explore.NotLinearizable},
 	} {
 		file := "testdata/" + c.release + "/" + strings.ReplaceAll(c.mutant, "/", "-") + "-" + c.program + ".json"
 		r, err := Replay(t.Context(), file, "xbench", variants.All)
