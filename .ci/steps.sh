@@ -39,6 +39,12 @@ installed() {
 	again "${as[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "$@"
 }
 
+# The machine code of the ordinary build: its plain stores, and calls that are paused at each write.
+machine_code() {
+	[ "$(go env GOOS)/$(go env GOARCH)" = linux/amd64 ] || { echo "not checked: this step needs linux/amd64"; return; }
+	go test -C internal/test/integration ./compiled -count 1 -vet=off -v | grep -v '^=== RUN'
+}
+
 # The packages that the sim and invariants tags change.
 managers=(./core/... ./variants/... ./harness/mvcc ./harness/levels ./internal/ledger)
 explorer=(./harness/explore ./cli $(ls -d ./cli/internal/* | grep -Ev '/(compat|endure|predict)$') ./cli/internal/command/...)

@@ -1,5 +1,5 @@
-// The tests that need a browser or a PostgreSQL server. Their clients are required here, so that
-// importers of xidlab do not get them.
+// The tests that need a browser, a PostgreSQL server or a decoder of machine code. Their libraries are required
+// here, so that importers of xidlab do not get them.
 module xidlab/internal/test/integration
 
 go 1.26.0
@@ -8,6 +8,8 @@ require (
 	github.com/chromedp/cdproto v0.160.1
 	github.com/chromedp/chromedp v0.23.1
 	github.com/jackc/pgx/v5 v5.13.0
+	golang.org/x/arch v0.33.0
+	golang.org/x/sys v0.50.0
 	gorm.io/driver/postgres v1.6.3
 	gorm.io/gorm v1.31.2
 	xidlab v0.0.0
@@ -36,7 +38,6 @@ require (
 	golang.org/x/image v0.46.0 // indirect
 	golang.org/x/perf v0.0.0-20260908200009-22c9c6c9d4da // indirect
 	golang.org/x/sync v0.24.0 // indirect
-	golang.org/x/sys v0.50.0 // indirect
 	golang.org/x/text v0.42.0 // indirect
 	gonum.org/v1/plot v0.17.0 // indirect
 )
