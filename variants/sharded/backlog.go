@@ -24,6 +24,9 @@ func (b *backlog) size() int { return b.count + len(b.lists) }
 // large reports whether b is too large to be kept once it is stale.
 func (b *backlog) large() bool { return b.size() > ledger.SmallBuffer }
 
+// noLists is the backlog of a view that has no listed Xid.
+var noLists = backlog{low: noXid}
+
 // dropped stands for a large backlog that has become stale. It is never current.
 var dropped = backlog{relisted: math.MaxUint64, count: ledger.SmallBuffer + 1}
 

@@ -8,6 +8,7 @@
 //   - I1: the state of an Xid is written only under the lock of its shard.
 //   - I2: an Xid below the base of its shard's window is active exactly if it is listed. An Xid from the base on and
 //     below next is active exactly if its bit is not set. A finished Xid is in aborts, or counts as committed.
+//     A refused group may list any of the active Xids, so a listed Xid need not be old or below a finished one.
 //   - I3: next only grows. A transaction begins at the atomic increment of next.
 //   - I4: a shard's version only grows, under its lock. It is odd while the shard's Xids finish, are replayed or are
 //     pruned. Such a change of several shards makes all of them odd before it makes one even.

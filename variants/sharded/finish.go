@@ -124,6 +124,7 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint6
 	defer func() {
 		for _, k := range classes {
 			m.shards[k].advance()
+			m.check(&m.shards[k])
 			m.shards[k].mu.Unlock()
 		}
 	}()

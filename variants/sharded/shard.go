@@ -140,7 +140,7 @@ func (m *Manager) take(s *shard, x, allocated core.Xid) bool {
 	return true
 }
 
-// putBack undoes take, within the same change.
+// putBack undoes take, within the same change. The window does not move back, so x may become listed (I2).
 func (m *Manager) putBack(s *shard, x core.Xid) {
 	if w := s.window(); x >= w.base {
 		atomic.StorePlain(&s.done, w.done&^(1<<((x-w.base)>>m.shift)))

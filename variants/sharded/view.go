@@ -22,6 +22,7 @@ type cut struct {
 }
 
 // A view is an immutable copy of the active Xids. Its size does not grow with the number of idle shards.
+// Each active Xid is in exactly one place: in the backlog, in a window, or among those from high on.
 type view struct {
 	cut
 	windows []window // those with an active Xid, by class

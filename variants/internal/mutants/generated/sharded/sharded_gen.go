@@ -36,6 +36,8 @@ func (b *backlog) large() bool {
 	return b.size() > ledger.SmallBuffer
 }
 
+var noLists = backlog{low: noXid}
+
 var dropped = backlog{relisted: math.MaxUint64, count: ledger.SmallBuffer + 1}
 
 func (m *Manager) dropLarge() {
@@ -351,6 +353,7 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint6
 	if fault.On == "sharded/group-shard-by-shard" {
 		defer func() {
 			for _, k := range classes {
+				m.check(&m.shards[k])
 				m.shards[k].mu.Unlock()
 			}
 		}()
@@ -389,6 +392,7 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint6
 		defer func() {
 			for _, k := range classes {
 				m.shards[k].advance()
+				m.check(&m.shards[k])
 				m.shards[k].mu.Unlock()
 			}
 		}()
@@ -1696,7 +1700,8 @@ func (m *Manager) snapshot(snap *core.Snapshot, self core.Xid, buffer []window, 
 	atomic.StorePlain(hint, c.at)
 	if m.withoutView(snap, &c, windows, self) {
 		if quiet {
-			c.high, c.classes = c.young, 0
+			c.young = min(c.young, c.backlog.low)
+			c.high, c.classes, c.backlog = c.young, 0, &noLists
 			m.recent.Store(newView(&c, nil))
 		}
 		return
