@@ -55,6 +55,10 @@ var sessionPrograms = []Program{
 		About: "a session's snapshot is retained again although the horizon has passed it"},
 	{Name: "session-close", Text: "x=Begin g=c.Retain Commit(x); c.Close(g) || h=d.Retain OldestRequired; OldestRequired",
 		About: "closing one session removes the guard of another, or leaves its own"},
+	{Name: "session-lease",
+		Text: "Begin AllocateCommitted " + warm +
+			"v=d.Retain d.Release(v); u=d.Retain d.Release(u) d.Retain || Begin c.Retain",
+		About: "two sessions build their snapshots in the same memory"},
 
 	// The models of databases.
 	{Name: "session-group-clear", Text: "x=c.Begin y=Begin; c.Commit(x) || Commit(y) Status(x)",

@@ -38,6 +38,8 @@ var Families = []Family{
 		afterThreeReaders(either(pairs, sessionPairs)), false},
 	{"generated-rounds", "a wrong answer to an operation that stalls during a write, a read and a vacuum", "(each start state; operation || writer reader vacuum)", either(rounds, sessionRounds), false},
 	{"generated-queues", "a waiter that its leader forgets, or a request that a full channel loses", "(four or five threads with like calls; bursts of one kind of transaction)", either(queues, sessionQueues), true},
+	{"generated-leftovers", "a refused call that changes something, or a Close that loses another session's guard",
+		"(refused call || operation; snapshots) (Close || horizon and guard)", either(leftovers, closes), false},
 }
 
 // Find returns the family with a name, or nil.

@@ -3,10 +3,12 @@
 package search
 
 import (
+	"slices"
 	"testing"
 
 	"xidlab/core"
 	"xidlab/harness/explore"
+	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
 
@@ -25,4 +27,14 @@ func TestFamilyWithSkippedProgramsIsIncomplete(t *testing.T) {
 			t.Errorf("room for %d: %+v", most, o)
 		}
 	}
+}
+
+// TestLeftoversOfSharded does not depend on a budget, unlike the search of this family by xbench explore.
+func TestLeftoversOfSharded(t *testing.T) {
+	i := slices.IndexFunc(variants.All, func(v variants.Variant) bool { return v.Name == "sharded" })
+	o := searchEach(t.Context(), variants.All[i].Small, explore.Program{Name: "generated-leftovers"}, onePreemption)
+	if o.ended() || !o.Stats.Exhausted || o.Stats.Cut > 0 {
+		t.Errorf("%+v: %+v", o, o.Violation)
+	}
+	t.Logf("%d executions", o.Stats.Executions)
 }
