@@ -26,6 +26,7 @@ const (
 	ShardWindow     = 64   // Xids that a shard of sharded keeps as a bitmap; at most 64
 	CollectTries    = 16   // double collects that sharded tries before it locks all shards
 	SlabViews       = 16   // views that a session of sharded allocates at once
+	Borrows         = 1024 // snapshots after which a session of sharded takes over its processor's cache
 	SnapshotHints   = 64   // places where plain snapshots of sharded note their instant; a power of two
 	MostGuardShards = 1024 // guard shards of sharded, which has one for each CPU and at least two
 

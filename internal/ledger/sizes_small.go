@@ -7,7 +7,7 @@ const (
 	SmallBuffer, MaxSpares, InlineXids, FirstRoom                        = 3, 2, 2, 2
 	CopyWindow, SlabCopies, CompareBlock                                 = 2, 2, 2
 	ShardWindow, CollectTries, MostGuardShards                           = 2, 2, 2
-	SlabViews, SnapshotHints                                             = 2, 1
+	SlabViews, Borrows, SnapshotHints                                    = 2, 2, 1
 	IdleSessions                                                         = 1
 	NearbySlots, ShardXids, PageXids, EvictionSteps, MinWalk             = 2, 1, 3, 4, 2
 )

@@ -6,6 +6,7 @@ package sharded
 
 import (
 	"runtime"
+	"runtime/debug"
 	"testing"
 	"unsafe"
 	"weak"
@@ -104,8 +105,116 @@ func TestShortSessionIsSmall(t *testing.T) {
 	m, _ := withLongTransactions(16, 10)
 	s := &session{m: m}
 	guardedTransaction(s)
-	if views, windows := len(s.cache.views), len(s.cache.windows); views > 0 || windows > 16 {
+	c := s.tenancy.held().cache.Read()
+	if views, windows := len(c.views), len(c.windows); views > 0 || windows > 16 {
 		t.Errorf("the session has room for %d more views and %d windows, want none and at most 16", views, windows)
+	}
+}
+
+// TestManySessionsShareSlabs: sessions that take turns allocate their views in slabs, although few hold a lease.
+func TestManySessionsShareSlabs(t *testing.T) {
+	m, _ := withLongTransactions(2, 10)
+	sessions := make([]core.Session, 160)
+	for i := range sessions {
+		sessions[i] = m.Open()
+	}
+	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // the Go GC empties the pool
+	if n := testing.AllocsPerRun(10, func() {
+		for _, s := range sessions {
+			guardedTransaction(s)
+		}
+	}); n > 22 { // two caches each need a slab of views and one of windows for about 16 views
+		t.Errorf("160 transactions allocate %v times, want at most 22", n)
+	}
+}
+
+// TestBusySessionHoldsLease: a session that stays busy stops borrowing, even if an idle one has every slot.
+func TestBusySessionHoldsLease(t *testing.T) {
+	m := NewShards(2)
+	for k := range m.guards {
+		m.guards[k].slot.lease.Store(&lease{holder: new(ticket)})
+	}
+	s := &session{m: m}
+	for range 2 { // another session replaces the first lease
+		for i := range ledger.Borrows {
+			if s.tenancy.held() != nil {
+				t.Fatalf("the session has replaced a lease after only %d snapshots", i)
+			}
+			guardedTransaction(s)
+		}
+		if s.tenancy.held() == nil {
+			t.Fatalf("the session still borrows after %d snapshots", ledger.Borrows)
+		}
+		s.tenancy.slot.lease.Store(&lease{holder: new(ticket)})
+	}
+}
+
+// TestIdleSessionsAreSmall measures what becomes free with the sessions, so the manager's own memory does not count.
+// Each session is busy at another time, so that they would share no view and no list.
+func TestIdleSessionsAreSmall(t *testing.T) {
+	heap := func() int {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.GC() // a pool keeps its content for one cycle
+		runtime.ReadMemStats(&stats)
+		return int(stats.HeapAlloc)
+	}
+	for _, c := range []struct {
+		shards, long, rounds int
+		aborts, visited      bool
+	}{
+		{2, 900, 20, false, false}, {2, 900, 20, false, true}, {2, 900, ledger.Borrows + 20, false, false},
+		{2, 0, 20, true, false}, {64, 900, 20, true, true}, {64, 100, 20, false, false}, {128, 2000, 2, true, true},
+	} {
+		m, long := withLongTransactions(c.shards, c.long)
+		sessions := make([]core.Session, 200)
+		for i := range sessions {
+			s := m.Open()
+			if c.aborts {
+				must(m.Rollback(m.Begin()))
+			}
+			for range c.rounds {
+				guardedTransaction(s)
+			}
+			_, err := s.Retain()
+			if must(err); c.visited {
+				m.OldestRequired()
+			}
+			must(s.Release())
+			if sessions[i] = s; c.long > 0 {
+				must(m.Commit(long[i%c.long]))
+				long[i%c.long] = m.Begin()
+			}
+		}
+		with := heap()
+		clear(sessions)
+		m.OldestRequired() // the manager forgets them
+		if each := (with - heap()) / len(sessions); each > 1024 {
+			t.Errorf("%+v: each idle session keeps %d bytes, want at most 1024", c, each)
+		}
+		runtime.KeepAlive(m)
+	}
+}
+
+// TestHorizonAllocatesNoGuards: a horizon finds many new guards of sessions, and registers them in their own memory.
+func TestHorizonAllocatesNoGuards(t *testing.T) {
+	m := NewShards(2)
+	sessions := make([]core.Session, 10*ledger.MaxSpares)
+	for i := range sessions {
+		sessions[i] = m.Open()
+	}
+	if n := testing.AllocsPerRun(10, func() {
+		for _, s := range sessions {
+			_, err := s.Retain()
+			must(err)
+			m.AllocateCommitted()
+		}
+		m.OldestRequired()
+		for _, s := range sessions {
+			must(s.Release())
+		}
+	}); n != 0 {
+		t.Errorf("%d guards and a horizon allocate %v times, want none", len(sessions), n)
 	}
 }
 
@@ -160,6 +269,23 @@ func TestLoneSnapshotDoesNotAllocate(t *testing.T) {
 		m := NewShards(shards)
 		if n := testing.AllocsPerRun(10, func() { x := m.Begin(); m.Snapshot(x); must(m.Commit(x)) }); n != 0 {
 			t.Errorf("%d shards: a lone transaction allocates %v times", shards, n)
+		}
+	}
+}
+
+// TestPruneEndsCostOfAborts: after a prune, at once or deferred, a lone transaction needs no view again.
+func TestPruneEndsCostOfAborts(t *testing.T) {
+	for _, deferred := range []bool{false, true} {
+		m := NewShards(2)
+		must(m.Rollback(m.Begin()))
+		var g core.Guard
+		if deferred {
+			g = m.Retain(core.None)
+		}
+		m.PruneAborted(m.PeekNext())
+		g.Release()
+		if n := testing.AllocsPerRun(10, func() { x := m.Begin(); m.Snapshot(x); must(m.Commit(x)) }); n != 0 {
+			t.Errorf("deferred %v: a lone transaction allocates %v times after the prune", deferred, n)
 		}
 	}
 }

@@ -21,6 +21,7 @@
 //   - I10: a session's guard is among the live guards of a guard shard, or the session is listed in one.
 //   - I11: an Xid that aborted after a live guard's snapshot stays in aborts until that guard is released. One that was
 //     pruned after the snapshot also stays, marked with the instant of the prune.
+//   - I12: only one session uses a cache at a time. It has taken the cache's lease from the pool, or is its holder.
 //
 // # Trade-offs
 //

@@ -22,6 +22,7 @@ type guardShard struct {
 	used    atomic.Bool        // written under mu; while it is false, the shard has no guard and no session
 	records sync.Cell[records] // guarded by mu
 	_       [line]byte
+	slot    slot // needs no lock
 }
 
 type records struct {
@@ -36,8 +37,9 @@ type guard ledger.Guard[record]
 
 // A record is the state of a guard, which is reused after Release.
 type record struct {
-	m    *Manager    // never changes, so Release may read it without a lock
-	home *guardShard // never changes either
+	m      *Manager    // never changes, so Release may read it without a lock
+	home   *guardShard // changes only if seated, and then only between two guards of the session
+	seated bool        // the guard is part of a session, so it never becomes a spare
 
 	hidden hidden
 	token  uint64 // advances at each release
@@ -179,5 +181,7 @@ func (g *guard) endAndUnlock(token uint64) bool {
 func (g *guard) recycle(r *records) {
 	g.State.hidden.view = nil
 	g.State.token++
-	r.spares.Put((*ledger.Guard[record])(g))
+	if !g.State.seated {
+		r.spares.Put((*ledger.Guard[record])(g))
+	}
 }

@@ -296,6 +296,9 @@ func (m *Manager) Rollback(x core.Xid) error {
 func (m *Manager) rollback(s *shard, x core.Xid) error {
 	next := x < m.bound() && s.isNext(x)
 	if !next && m.status(s, x) != core.Active {
+		if fault.On == "sharded/refused-rollback-recorded" {
+			defer s.fates.Write().aborts.Add(x, *m.pruned.Read())
+		}
 		return m.refusal("rollback", s, x)
 	}
 	s.fates.Write().aborts.Add(x, *m.pruned.Read())
@@ -436,9 +439,15 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint6
 				}
 				for _, y := range xs[:i] {
 					m.putBack(m.shard(y), y)
+					if fault.On == "sharded/put-back-only-first" {
+						break
+					}
 				}
 				if self != core.None {
-					m.putBack(m.shard(self), self)
+					if fault.On == "sharded/put-back-without-owner" {
+					} else {
+						m.putBack(m.shard(self), self)
+					}
 				}
 				return 0, err
 			}
@@ -593,6 +602,77 @@ func (m *Manager) skipAborts(x core.Xid, at uint64) (next core.Xid, aborted bool
 	return aborts.Skip(x), aborted
 }
 
+type lease struct {
+	holder *ticket
+	cache  sync.Cell[cache]
+	_      [line]byte
+}
+
+type ticket struct{ _ byte }
+
+type slot struct {
+	lease atomic.Pointer[lease]
+	_     [line - 8]byte
+}
+
+type tenancy struct {
+	slot     *slot
+	ticket   *ticket
+	borrowed int
+}
+
+func (t *tenancy) held() *lease {
+	if t.slot != nil {
+		if l := t.slot.lease.Load(); fault.On == "sharded/lease-of-another" && (true) ||
+			fault.On != "sharded/lease-of-another" && (l.holder == t.ticket) {
+			return l
+		}
+		t.slot = nil
+	}
+	return nil
+}
+
+func (s *session) snapshot(snap *core.Snapshot) hidden {
+	m, t := s.m, &s.tenancy
+	if l := t.held(); l != nil {
+		return l.cache.Write().snapshot(m, snap, s.xid)
+	}
+	l, ok := m.leases.Get().(*lease)
+	if !ok {
+		l = new(lease)
+	}
+	if fault.On == "sharded/lease-returned-early" {
+		m.leases.Put(l)
+		h := l.cache.Write().snapshot(m, snap, s.xid)
+		place := &s.home.slot
+		if t.borrowed++; t.borrowed == ledger.Borrows {
+			place = &m.guards[sync.Processor(len(m.guards))].slot
+		} else if place.lease.Load() != nil {
+			return h
+		}
+		l.holder = new(ticket)
+		*t = tenancy{slot: place, ticket: l.holder}
+		place.lease.Store(l)
+		return h
+	} else {
+		h := l.cache.Write().snapshot(m, snap, s.xid)
+		place := &s.home.slot
+		if t.borrowed++; t.borrowed == ledger.Borrows {
+			place = &m.guards[sync.Processor(len(m.guards))].slot
+		} else if place.lease.Load() != nil {
+			m.leases.Put(l)
+			return h
+		}
+		l.holder = new(ticket)
+		*t = tenancy{slot: place, ticket: l.holder}
+		place.lease.Store(l)
+		if fault.On == "sharded/lease-held-and-pooled" {
+			m.leases.Put(l)
+		}
+		return h
+	}
+}
+
 type Manager struct {
 	_        [line]byte
 	next     atomic.Uint64
@@ -610,6 +690,8 @@ type Manager struct {
 	backlog  atomic.Pointer[backlog]
 	recent   atomic.Pointer[view]
 	pruned   sync.Cell[uint64]
+	_        [line]byte
+	leases   sync.Pool
 	_        [line]byte
 	horizon  sync.Mutex
 	claims   sync.Cell[claims]
@@ -1030,6 +1112,7 @@ type guardShard struct {
 	used    atomic.Bool
 	records sync.Cell[records]
 	_       [line]byte
+	slot    slot
 }
 
 type records struct {
@@ -1044,6 +1127,7 @@ type guard ledger.Guard[record]
 type record struct {
 	m      *Manager
 	home   *guardShard
+	seated bool
 	hidden hidden
 	token  uint64
 	_      [64]byte
@@ -1194,7 +1278,10 @@ func (g *guard) endAndUnlock(token uint64) bool {
 func (g *guard) recycle(r *records) {
 	g.State.hidden.view = nil
 	g.State.token++
-	r.spares.Put((*ledger.Guard[record])(g))
+	if fault.On == "sharded/seated-guard-reused" && (true) ||
+		fault.On != "sharded/seated-guard-reused" && (!g.State.seated) {
+		r.spares.Put((*ledger.Guard[record])(g))
+	}
 }
 
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
@@ -1240,6 +1327,9 @@ func (m *Manager) enlist(x core.Xid) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if is := m.status(s, x); is != core.Active {
+		if fault.On == "sharded/refused-stays-registered" {
+			s.fates.Write().registered.Insert(x)
+		}
 		return core.FinishError("begin serializable", x, is)
 	}
 	s.fates.Write().registered.Insert(x)
@@ -1303,7 +1393,7 @@ type session struct {
 	xid     core.Xid
 	guarded bool
 	closed  bool
-	cache   cache
+	tenancy tenancy
 	home    *guardShard
 	state   atomic.Uint64
 	hidden  sync.Cell[hidden]
@@ -1319,7 +1409,7 @@ const (
 
 type seat struct {
 	position int
-	adopted  *guard
+	adopted  ledger.Guard[record]
 }
 
 func (m *Manager) Open() core.Session {
@@ -1365,7 +1455,11 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 	}
 	s.guarded = true
 	if s.state.Load() == listed {
-		*s.hidden.Write() = s.cache.snapshot(s.m, &snap, s.xid)
+		if l := s.tenancy.held(); l != nil {
+			*s.hidden.Write() = l.cache.Write().snapshot(s.m, &snap, s.xid)
+		} else {
+			*s.hidden.Write() = s.snapshot(&snap)
+		}
 		if fault.On == "sharded/session-ignores-visit" {
 			if s.state.Store(guarding); true {
 				return snap, nil
@@ -1377,7 +1471,7 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 		}
 	}
 	s.home = s.m.enter()
-	*s.hidden.Write() = s.cache.snapshot(s.m, &snap, s.xid)
+	*s.hidden.Write() = s.snapshot(&snap)
 	r := s.home.records.Write()
 	s.seat.Write().position, r.sessions = len(r.sessions), append(r.sessions, s)
 	s.state.Store(guarding)
@@ -1392,14 +1486,12 @@ func (s *session) Release() error {
 	s.guarded = false
 	if !s.state.CompareAndSwap(guarding, listed) {
 		if fault.On == "sharded/session-release-early" {
-			g := s.seat.Read().adopted
+			g := (*guard)(&s.seat.Write().adopted)
 			s.home.mu.Lock()
-			s.seat.Write().adopted = nil
 			g.endAndUnlock(g.State.token)
 		} else {
 			s.home.mu.Lock()
-			g := s.seat.Read().adopted
-			s.seat.Write().adopted = nil
+			g := (*guard)(&s.seat.Write().adopted)
 			g.endAndUnlock(g.State.token)
 		}
 	}
@@ -1412,18 +1504,34 @@ func (s *session) Close() {
 		_ = s.m.Rollback(s.xid)
 	}
 	_ = s.Release()
-	s.xid, s.closed, s.cache = core.None, true, cache{}
+	s.xid, s.closed = core.None, true
 	if s.state.Load() == unlisted {
 		return
 	}
-	s.home.mu.Lock()
-	defer s.home.mu.Unlock()
-	if s.state.Swap(unlisted) == listed {
-		r, position := s.home.records.Write(), s.seat.Read().position
-		last := len(r.sessions) - 1
-		r.sessions[position] = r.sessions[last]
-		r.sessions[position].seat.Write().position = position
-		r.truncate(last)
+	if fault.On == "sharded/close-unlocked" {
+	} else {
+		s.home.mu.Lock()
+		defer s.home.mu.Unlock()
+	}
+	if fault.On == "sharded/close-ignores-visit" {
+		if s.state.Store(unlisted); s.seat.Read().position < len(s.home.records.Read().sessions) {
+			r, position := s.home.records.Write(), s.seat.Read().position
+			last := len(r.sessions) - 1
+			r.sessions[position] = r.sessions[last]
+			r.sessions[position].seat.Write().position = position
+			r.truncate(last)
+		}
+	} else {
+		if s.state.Swap(unlisted) == listed {
+			r, position := s.home.records.Write(), s.seat.Read().position
+			last := len(r.sessions) - 1
+			if fault.On == "sharded/close-unlists-last" {
+			} else {
+				r.sessions[position] = r.sessions[last]
+			}
+			r.sessions[position].seat.Write().position = position
+			r.truncate(last)
+		}
 	}
 }
 
@@ -1437,11 +1545,15 @@ func (m *Manager) visit(home *guardShard) {
 		if fault.On == "sharded/visit-in-two-steps" {
 			state := s.state.Load()
 			if s.state.Store(unlisted); state == guarding {
-				s.seat.Write().adopted = m.register(home, *s.hidden.Read())
+				g, h := &s.seat.Write().adopted, *s.hidden.Read()
+				*g = ledger.Guard[record]{At: h.at, State: record{m: m, home: home, seated: true, hidden: h}}
+				r.live.Insert(g)
 			}
 		} else {
 			if s.state.Swap(unlisted) == guarding {
-				s.seat.Write().adopted = m.register(home, *s.hidden.Read())
+				g, h := &s.seat.Write().adopted, *s.hidden.Read()
+				*g = ledger.Guard[record]{At: h.at, State: record{m: m, home: home, seated: true, hidden: h}}
+				r.live.Insert(g)
 			}
 		}
 	}
@@ -1576,8 +1688,14 @@ func (m *Manager) putBack(s *shard, x core.Xid) {
 		}
 		return
 	}
-	s.fates.Write().listed.Insert(x)
-	m.relist(s)
+	if fault.On == "sharded/put-back-unlisted" {
+	} else {
+		s.fates.Write().listed.Insert(x)
+	}
+	if fault.On == "sharded/put-back-uncounted" {
+	} else {
+		m.relist(s)
+	}
 }
 
 func (m *Manager) slide(s *shard, w window, base core.Xid) window {
@@ -1700,8 +1818,15 @@ func (m *Manager) snapshot(snap *core.Snapshot, self core.Xid, buffer []window, 
 	atomic.StorePlain(hint, c.at)
 	if m.withoutView(snap, &c, windows, self) {
 		if quiet {
-			c.young = min(c.young, c.backlog.low)
-			c.high, c.classes, c.backlog = c.young, 0, &noLists
+			if fault.On == "sharded/shared-view-loses-lists" {
+			} else {
+				c.young = min(c.young, c.backlog.low)
+			}
+			if fault.On == "sharded/shared-view-keeps-lists" {
+				c.high, c.classes = c.young, 0
+			} else {
+				c.high, c.classes, c.backlog = c.young, 0, &noLists
+			}
 			m.recent.Store(newView(&c, nil))
 		}
 		return
@@ -1997,4 +2122,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0xa69b259363495a95
+const Edits = 0xc6948f507e74055d
