@@ -1,6 +1,7 @@
 package sharded
 
 import (
+	"errors"
 	"fmt"
 	"runtime"
 	"sync"
@@ -98,6 +99,9 @@ func TestOldestGuardInAnyShard(t *testing.T) {
 		x := m.AllocateCommitted()
 		second := retain(1 - older)
 		m.PruneAborted(m.PeekNext())
+		if a, b := m.guards[0].records.Read().awaited, m.guards[1].records.Read().awaited; (a == 0) == (b == 0) {
+			t.Errorf("older guard in shard %d: the guard shards await %d and %d, want only one (I9)", older, a, b)
+		}
 		h, _ := m.OldestRequired()
 		if _, _, cutoff := m.CheckpointProjection(); h != x || cutoff != x {
 			t.Errorf("older guard in shard %d: the horizon is %d and the cutoff %d, want %d", older, h, cutoff, x)
@@ -106,6 +110,21 @@ func TestOldestGuardInAnyShard(t *testing.T) {
 		before := m.Status(aborted)
 		if second.Release(); before != core.Aborted || m.Status(aborted) != core.Committed {
 			t.Errorf("older guard in shard %d: the prune did not run at the second Release", older)
+		}
+	}
+}
+
+// TestInProgressAfterRefusedGroup: the refusal lists the newest Xid, and the later snapshots share a view.
+func TestInProgressAfterRefusedGroup(t *testing.T) {
+	m := NewShards(2)
+	a, b := m.Begin(), m.Begin()
+	if m.CommitGroup(b, b) == nil {
+		t.Fatal("a group with a duplicate commits")
+	}
+	for i := range 4 {
+		got, err := m.Snapshot(core.None).InProgress()
+		if err = errors.Join(err, sameSet("InProgress", got, core.XidSet{a, b})); err != nil {
+			t.Errorf("snapshot %d: %v", i, err)
 		}
 	}
 }
