@@ -45,9 +45,8 @@
 //   - Without -with, a standard lock or atomic in a closure or package-level variable is noticed
 //     only if it changes a reordered execution or blocks the scheduler. In the second case
 //     explore.Run hangs.
-//   - The store buffer models amd64, not the compiler, which may move StorePlain across atomic
-//     operations. Only real threads run the compiled instruction; under -race it is an atomic
-//     store.
+//   - The store buffer models amd64, not the compiler. The tests in
+//     internal/test/integration/compiled check the machine code of the built-in variants.
 //   - The counter model has one skew, and each thread leads or lags throughout an execution. A wait
 //     is a single step, so other threads' readings do not interleave with it. Readings never move
 //     across loads, jump or stop. Only real threads run the fences, the start-up check and the

@@ -77,7 +77,7 @@ type indexWriter struct {
 	free  int // how many more keys the table takes
 }
 
-// add reports false if there is no room for w. The unlock makes the stores visible (X1).
+// add reports false if there is no room for w.
 func (iw *indexWriter) add(w word) bool {
 	if iw.table == nil {
 		return false
@@ -88,9 +88,9 @@ func (iw *indexWriter) add(w word) bool {
 			return false
 		}
 		iw.free--
-		atomic.StorePlain(&s.tag, uint64(w.key)+1)
+		s.tag.Store(uint64(w.key) + 1)
 	}
-	atomic.StorePlain(&s.bits, s.bits.Load()|w.bits)
+	s.bits.Store(s.bits.Load() | w.bits)
 	return true
 }
 
@@ -119,7 +119,7 @@ func (a *Aborts) indexed() int {
 }
 
 func (a *Aborts) publishForgotten() {
-	atomic.StorePlain(&a.writer.table.forgotten, uint64(a.maxForgotten))
+	a.writer.table.forgotten.Store(uint64(a.maxForgotten))
 }
 
 // shrinkIndex gives the memory of a burst back.

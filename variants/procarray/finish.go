@@ -5,7 +5,6 @@ import (
 	"xidlab/internal/ledger"
 	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync"
-	"xidlab/internal/sync/atomic"
 )
 
 // finish commits or aborts: it writes pg_xact, then clears the transaction's slots.
@@ -26,14 +25,14 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	atomic.StorePlain(slot, free)
+	slot.Store(free)
 	xmax := max(*m.xmax.Read(), f.Xid+1)
 	for _, x := range f.Subs {
-		atomic.StorePlain(m.array.Read().find(x), free)
+		m.array.Read().find(x).Store(free)
 		xmax = max(xmax, x+1)
 	}
 	*m.xmax.Write() = xmax // I2
-	atomic.StorePlain(&m.cleared, m.cleared.Load()+1+uint64(len(f.Subs)))
+	m.cleared.Store(m.cleared.Load() + 1 + uint64(len(f.Subs)))
 
 	if excess := len(m.array.Read().xids) - m.idleSlots; excess > 0 && excess > m.running()*5/4 {
 		large := cap(m.array.Read().xids) > ledger.SmallBuffer

@@ -82,8 +82,8 @@ func (m *Manager) Begin() core.Xid {
 		m.xidGenLock.Unlock()
 		panic(core.ErrExhausted)
 	}
-	atomic.StorePlain(slot, uint64(x)) // I1: before any later xid can begin and finish
-	atomic.StorePlain(&m.nextXid, uint64(x)+1)
+	slot.Store(uint64(x)) // I1: before any later xid can begin and finish
+	m.nextXid.Store(uint64(x) + 1)
 	m.xidGenLock.Unlock()
 	return x
 }

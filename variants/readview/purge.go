@@ -3,7 +3,6 @@ package readview
 import (
 	"xidlab/core"
 	"xidlab/internal/ledger/contract"
-	"xidlab/internal/sync/atomic"
 )
 
 // OldestRequired implements [core.Retainer]. It derives the horizon from the oldest
@@ -62,7 +61,7 @@ func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
 func (m *Manager) settle(run func(oldest uint64) int) (forgotten int) {
 	v := m.oldestOpen()
 	forgotten = run(m.views.Read().Since())
-	atomic.StorePlain(&m.settled, m.book.Now()) // I3
+	m.settled.Store(m.book.Now()) // I3
 	if v != nil && v.client != nil && !m.book.Awaits(v.ids.At()) {
 		v.client.state.Store(open) // or else overlapping views would watch each other forever
 	}

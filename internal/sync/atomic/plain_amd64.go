@@ -9,10 +9,14 @@ import "unsafe"
 // store, read-modify-write or lock operation takes effect. The caller's later loads may
 // overtake them.
 //
-// The Go memory model does not promise this. It rests on amd64's total store order, and on
-// the compiler not moving a store across an atomic operation. The explorer checks
-// callers against that model; other processors and the race detector get an atomic store.
+// The Go memory model does not promise this. It rests on amd64's total store order, and on the atomic load below.
+// The compiler keeps every atomic load, and completes all earlier stores before it. So it cannot delete the store,
+// merge it with another one, or move it past a later one. The tests in internal/test/integration/compiled check
+// the machine code of every caller. The model checker checks the callers against total store order. Other processors
+// and the race detector get an atomic store.
+//
+// A package may call StorePlain only if atomic stores would slow one of the default workloads down by 3 % or more.
 func StorePlain(a *Uint64, v uint64) {
 	*(*uint64)(unsafe.Pointer(a)) = v
-	a.Load() // the compiler would otherwise delete this store if another one to a follows
+	a.Load()
 }

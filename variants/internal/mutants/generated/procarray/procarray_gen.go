@@ -104,14 +104,14 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	atomic.StorePlain(slot, free)
+	slot.Store(free)
 	xmax := max(*m.xmax.Read(), f.Xid+1)
 	for _, x := range f.Subs {
-		atomic.StorePlain(m.array.Read().find(x), free)
+		m.array.Read().find(x).Store(free)
 		xmax = max(xmax, x+1)
 	}
 	*m.xmax.Write() = xmax
-	atomic.StorePlain(&m.cleared, m.cleared.Load()+1+uint64(len(f.Subs)))
+	m.cleared.Store(m.cleared.Load() + 1 + uint64(len(f.Subs)))
 	if excess := len(m.array.Read().xids) - m.idleSlots; excess > 0 && excess > m.running()*5/4 {
 		large := cap(m.array.Read().xids) > ledger.SmallBuffer
 		if fault.On == "procarray/compact-beside-begin" {
@@ -296,12 +296,12 @@ func (m *Manager) Begin() core.Xid {
 		panic(core.ErrExhausted)
 	}
 	if fault.On == "procarray/slot-after-unlock" {
-		atomic.StorePlain(&m.nextXid, uint64(x)+1)
+		m.nextXid.Store(uint64(x) + 1)
 		m.xidGenLock.Unlock()
 		slot.Store(uint64(x))
 	} else {
-		atomic.StorePlain(slot, uint64(x))
-		atomic.StorePlain(&m.nextXid, uint64(x)+1)
+		slot.Store(uint64(x))
+		m.nextXid.Store(uint64(x) + 1)
 		m.xidGenLock.Unlock()
 	}
 	return x
@@ -749,4 +749,4 @@ func (m *Manager) snapshotData(l *cache) *contract.Copy {
 	return l.last
 }
 
-const Edits = 0xf5bef2b95dafffc5
+const Edits = 0xe894129fa727cdae

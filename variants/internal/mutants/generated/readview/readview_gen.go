@@ -353,7 +353,7 @@ func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
 func (m *Manager) settle(run func(oldest uint64) int) (forgotten int) {
 	v := m.oldestOpen()
 	forgotten = run(m.views.Read().Since())
-	atomic.StorePlain(&m.settled, m.book.Now())
+	m.settled.Store(m.book.Now())
 	if v != nil && v.client != nil && !m.book.Awaits(v.ids.At()) {
 		v.client.state.Store(open)
 	}
