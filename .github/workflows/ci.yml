@@ -57,3 +57,5 @@ jobs:
       - run: go run ./cmd/xbench run
       - run: go test ./...
         if: ${{ !cancelled() }}
+      - run: .ci/run machine
+        if: ${{ !cancelled() && runner.os == 'Linux' }}
