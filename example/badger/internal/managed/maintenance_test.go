@@ -110,6 +110,15 @@ func TestOpenDiscards(t *testing.T) {
 	must(t, db.Close())
 	db = restore(t, o)
 	expectVersions(t, db, "row=new", "row=old")
+	put(t, db, "scratch", "")
+	must(t, db.badger.DropPrefix([]byte("scratch"))) // a call of Badger would discard too
+	expectVersions(t, db, "row=new")
+}
+
+func TestMaintenanceDiscards(t *testing.T) {
+	db := restore(t, small(t.TempDir()))
+	put(t, db, "row", "old")
+	put(t, db, "row", "new")
 	compact(t, db)
 	expectVersions(t, db, "row=new")
 }
@@ -192,6 +201,40 @@ func TestTruncatedBackup(t *testing.T) {
 		t.Errorf("Restore returns %v", err)
 	}
 	expectRows(t, restore(t, o)) // Restore has unlocked the directory
+}
+
+func TestRefusedRestoreChangesNothing(t *testing.T) {
+	o := small(t.TempDir())
+	if _, err := Restore(o, Pipeline, strings.NewReader("this is no backup")); err == nil {
+		t.Fatal("Restore accepts a text")
+	}
+	db := restore(t, o)
+	put(t, db, "row", "kept")
+	must(t, db.Close())
+	source := restore(t, small(t.TempDir()))
+	put(t, source, "other", "saved")
+	file, _ := backup(t, source, 0)
+	if _, err := Restore(o, Pipeline, file); err == nil {
+		t.Fatal("Restore accepts a directory with rows")
+	}
+	expectRows(t, restore(t, o), "row=kept")
+}
+
+// The newest versions are dropped, so the timestamps start lower after reopening.
+func TestBackupRefusesARepeatedTimestamp(t *testing.T) {
+	o := small(t.TempDir())
+	db := restore(t, o)
+	for _, key := range []string{"row", "dropped", "dropped"} {
+		put(t, db, key, "old")
+	}
+	_, since := backup(t, db, 0)
+	must(t, db.Badger().DropPrefix([]byte("dropped")))
+	must(t, db.Close())
+	db = restore(t, o)
+	put(t, db, "row", "new")
+	if _, err := db.Backup(io.Discard, since); err == nil {
+		t.Error("an incremental backup succeeds without the update")
+	}
 }
 
 // A paused is an engine that calls each of its functions once, if that is set.
@@ -279,6 +322,57 @@ func TestSubscriberWaitsForTheCommit(t *testing.T) {
 				t.Errorf("Subscribe returns %v; want %v", err, want)
 			}
 		})
+	}
+}
+
+// A slow subscriber gets several commits in one batch. The last row here is a ban, which has the version 1.
+func TestSubscriberWaitsForTheNewestOfABatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		db := restore(t, small("").WithInMemory(true).WithNamespaceOffset(0))
+		e, behind, announced := pause(db), make(chan struct{}), 0
+		count := func(rows *badger.KVList) error {
+			<-behind
+			for _, row := range rows.Kv {
+				if announced++; row.Version > db.visible() {
+					t.Errorf("the version %d is announced before it is visible", row.Version)
+				}
+			}
+			return nil
+		}
+		go func() { _ = db.Subscribe(t.Context(), count, []pb.Match{{}}) }()
+		synctest.Wait()
+		put(t, db, "row", "first")
+		synctest.Wait()
+		e.afterApply = func() {
+			must(t, db.badger.BanNamespace(7))
+			synctest.Wait()
+			close(behind)
+			synctest.Wait()
+		}
+		put(t, db, "row", "second")
+		must(t, db.Close())
+		if announced < 3 {
+			t.Errorf("only %d rows were announced", announced)
+		}
+	})
+}
+
+// A closer is an engine with a method Close.
+type closer struct {
+	Engine
+	close func()
+}
+
+func (e closer) Close() { e.close() }
+
+// Subscribers use the engine as long as Badger is open.
+func TestEngineClosesLast(t *testing.T) {
+	db, err := Open(small(t.TempDir()), Pipeline)
+	must(t, err)
+	closedLast := false
+	db.engine = closer{db.engine, func() { closedLast = db.badger.IsClosed() }}
+	if must(t, db.Close()); !closedLast {
+		t.Error("the engine was closed before Badger, or not at all")
 	}
 }
 

@@ -51,9 +51,11 @@ func Restore(o badger.Options, start func(recovered uint64) Engine, backups ...i
 	if err != nil {
 		return nil, err
 	}
-	const pendingWrites = 16
+	if len(backups) > 0 && db.MaxVersion() > 0 { // its rows could hide those of the backups
+		return nil, errors.Join(fmt.Errorf("%s already has rows; restore into an empty directory", o.Dir), db.Close())
+	}
 	for i, backup := range backups {
-		if err := db.Load(backup, pendingWrites); err != nil {
+		if err := load(db, backup); err != nil {
 			return nil, errors.Join(fmt.Errorf("loading backup %d: %w", i+1, err), db.Close())
 		}
 	}
@@ -61,6 +63,16 @@ func Restore(o badger.Options, start func(recovered uint64) Engine, backups ...i
 	recovered := db.MaxVersion()
 	db.SetDiscardTs(recovered)
 	return &DB{badger: db, engine: start(recovered), discarded: recovered}, nil
+}
+
+func load(db *badger.DB, backup io.Reader) (err error) {
+	defer func() {
+		if p := recover(); p != nil { // Badger takes the first bytes of any file for a length
+			err = fmt.Errorf("it is damaged, or no backup of Badger: %v", p)
+		}
+	}()
+	const pendingWrites = 16
+	return db.Load(backup, pendingWrites)
 }
 
 // Badger returns the database for maintenance, such as Sync, Flatten, DropPrefix or RunValueLogGC. The following
@@ -74,7 +86,13 @@ func Restore(o badger.Options, start func(recovered uint64) Engine, backups ...i
 //   - Subscribe: use [DB.Subscribe].
 //   - NewStream, NewStreamAt, PrintHistogram: iterate in [DB.View].
 //   - SetDiscardTs, Close: leave both to the DB, and call [DB.Close].
-func (db *DB) Badger() *badger.DB { return db.badger }
+//
+// Call Badger anew for each maintenance, because it also releases the versions that no reader needs. Otherwise only
+// Close and every 32nd update do that. The result of Opts suits [Open], but not badger.Open.
+func (db *DB) Badger() *badger.DB {
+	db.discardNow()
+	return db.badger
+}
 
 // Close closes the database. All transactions must have ended.
 func (db *DB) Close() error {
@@ -89,7 +107,7 @@ func (db *DB) Close() error {
 func (db *DB) View(body func(*badger.Txn) error) error { return db.transact(false, body) }
 
 // Update runs body in a transaction, and commits it unless body returns an error. After [badger.ErrConflict], the
-// caller may try again.
+// caller may try again. Each commit takes a timestamp, even without a write, so the versions have more gaps than usual.
 //
 // If Badger fails before it has written a row, as with 4 GiB of values, Update returns the error. If it fails later,
 // this and all later updates panic. End the process without Close then, because Close would store the written rows.
@@ -112,9 +130,12 @@ func (db *DB) Update(body func(*badger.Txn) error) error {
 //
 // As in Badger, a compaction can remove the record of a delete, and an incremental backup then misses that delete.
 // If that record was the newest version, timestamps repeat after reopening, and the backup also misses those updates.
-// So take a full backup after deletes.
+// So take a full backup after deletes, DropPrefix or DropAll.
 func (db *DB) Backup(w io.Writer, since uint64) (next uint64, err error) {
 	err = db.View(func(txn *badger.Txn) (err error) { // the reader keeps the snapshot's versions from being discarded
+		if txn.ReadTs() < since {
+			return fmt.Errorf("the database is at version %d, below %d; take a full backup", txn.ReadTs(), since)
+		}
 		if txn.ReadTs() > since { // a stream at 0 panics
 			stream := db.badger.NewStreamAt(txn.ReadTs())
 			stream.SinceTs = since
@@ -125,7 +146,8 @@ func (db *DB) Backup(w io.Writer, since uint64) (next uint64, err error) {
 	return max(next, since), err
 }
 
-// Subscribe is like [badger.DB.Subscribe]. It calls announce only when View sees the commits of those rows.
+// Subscribe is like [badger.DB.Subscribe]. It calls announce only when View sees the commits of those rows, or when
+// Close has begun. BanNamespace writes at version 1, so a new database announces that only after its first update.
 func (db *DB) Subscribe(ctx context.Context, announce func(*badger.KVList) error, matches []pb.Match) error {
 	if announce == nil {
 		return badger.ErrNilCallback
