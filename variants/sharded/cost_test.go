@@ -149,6 +149,21 @@ func TestBusySessionHoldsLease(t *testing.T) {
 	}
 }
 
+// Two busy sessions with one home would otherwise replace each other's lease for ever.
+func TestTakeoverFollowsTheProcessor(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	m := NewShards(2)
+	here, home := &m.guards[0], &m.guards[1]
+	home.slot.lease.Store(&lease{holder: new(ticket)})
+	s := &session{m: m, home: home}
+	for range ledger.Borrows {
+		s.snapshot(new(core.Snapshot))
+	}
+	if s.tenancy.slot != &here.slot {
+		t.Error("the session has not taken the slot of its present processor")
+	}
+}
+
 // TestIdleSessionsAreSmall measures what becomes free with the sessions, so the manager's own memory does not count.
 // Each session is busy at another time, so that they would share no view and no list.
 func TestIdleSessionsAreSmall(t *testing.T) {
