@@ -6,8 +6,8 @@
 // TestPaused stops a call of a manager before and after each instruction that writes shared memory, as a debugger
 // would. Other threads use the manager meanwhile, and the history checker judges all answers. For example, a Commit of
 // sharded stores an odd version, a new base and an even version. Suppose that the first store is missing, and the
-// thread stops after the second. A new session then sees the commit. A session that has a cached view finds the old
-// version afterwards, and does not see the commit. The checker reports that order of snapshots.
+// thread stops after the second. A snapshot that reads the shard then sees the commit. A later one finds the old
+// version, reuses a cached view, and does not see the commit. The checker reports that order of snapshots.
 //
 // Each execution has one pause, and the paused thread's stores are all visible during it. Several pauses, a pause
 // between two loads, and delayed stores are left to the model checker. A call of the Go runtime, such as a copy, counts

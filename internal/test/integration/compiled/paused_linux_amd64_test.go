@@ -157,8 +157,8 @@ func TestPaused(t *testing.T) {
 			}
 			t.Logf("%d pauses, %d stops missed; %d steps of other clients ended during a pause, and %d waited",
 				s.pauses, s.missed, s.answered, s.waited)
-			if s.answered == 0 {
-				t.Error("nothing ran during a pause")
+			if s.answered == 0 || s.missed > s.pauses {
+				t.Error("most stops were missed, or nothing ran during a pause")
 			}
 		})
 	}

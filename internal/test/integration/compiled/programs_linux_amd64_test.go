@@ -109,14 +109,20 @@ func (p program) prepare(e *execution, readersFirst bool) (call func(), others [
 	})
 	e.mention(c.writer.xid)
 
-	// A warm session has read just before the call, so it may reuse a cached snapshot that a new session lacks.
+	// A warm client has read just before the call, so the manager may have cached its snapshot. Only one kind of handle
+	// is warm. The other kind must then read the shared state anew, and the answers of both must agree.
 	warm := func() *client {
-		w := e.newClient(bySession)
-		w.read()
+		w := e.newClient(p.handle)
+		if p.handle == bySession {
+			w.read()
+		} else {
+			w.peek()
+			w.peek() // a manager may cache only a snapshot that repeats
+		}
 		return w
 	}
 	fresh, plain := func() *client { return e.newClient(bySession) }, func() *client { return e.newClient(byPlain) }
-	readers := func() []func() { return []func(){fresh().read, warm().read, plain().peek, plain().vacuum} }
+	readers := func() []func() { return []func(){fresh().read, plain().peek, warm().read, plain().vacuum} }
 	writers := func() []func() {
 		return []func(){c.writer.commit, c.other.write, c.reader.release, plain().vacuum}
 	}
