@@ -18,5 +18,13 @@ import "unsafe"
 // A package may call StorePlain only if atomic stores would slow one of the default workloads down by 3 % or more.
 func StorePlain(a *Uint64, v uint64) {
 	*(*uint64)(unsafe.Pointer(a)) = v
-	a.Load()
+	idle.word.Load()
+}
+
+// Nothing writes idle, so each CPU keeps its cache line. A load of a itself is slower if other threads read a.
+// The compiler cannot rule out that a points to this word.
+var idle struct {
+	_    [128]byte
+	word Uint64
+	_    [128]byte
 }
