@@ -35,6 +35,9 @@ type work struct{ ops, calls int }
 
 // charged returns the text of n, a child of parent, with the charge for its work.
 func (r *rewriter) charged(text string, n, parent ast.Node) string {
+	if r.isCompilerBarrier(n) {
+		return ""
+	}
 	var w work
 	round := hookName + ".Round"
 	if within(r.pkg.PkgPath, "xidlab/harness") {
@@ -66,6 +69,21 @@ func (r *rewriter) charged(text string, n, parent ast.Node) string {
 		return text
 	}
 	return fmt.Sprintf("%s.Work(%d, %d); %s", hookName, w.ops, w.calls, text)
+}
+
+// isCompilerBarrier reports whether n is the atomic load in xidlab's StorePlain, whose result is unused. A processor
+// does not wait for that load, so the simulator leaves it out.
+func (r *rewriter) isCompilerBarrier(n ast.Node) bool {
+	s, ok := n.(*ast.ExprStmt)
+	if !ok || r.pkg.PkgPath != "xidlab/internal/sync/atomic" {
+		return false
+	}
+	call, ok := s.X.(*ast.CallExpr)
+	if !ok {
+		return false
+	}
+	f := typeutil.StaticCallee(r.info, call)
+	return f != nil && f.FullName() == "(*sync/atomic.Uint64).Load"
 }
 
 // rangeOps is the increment, comparison and branch of a range loop.
