@@ -11,5 +11,6 @@ import (
 func TestOwnMutants(t *testing.T) {
 	testsize.Compiles(t)
 	mutationtest.Mutate(t, ".", "sharded.mutants").Kill(t,
-		"Test(Model|IdleSessionsAreSmall|ManySessionsShareSlabs|BusySessionHoldsLease|OldestGuardInAnyShard)")
+		"Test(Model|IdleSessionsAreSmall|ManySessionsShareSlabs|BusySessionHoldsLease|OldestGuardInAnyShard|"+
+			"TakeoverFollowsTheProcessor)")
 }

@@ -12,5 +12,6 @@
 // Each execution has one pause, and the paused thread's stores are all visible during it. Several pauses, a pause
 // between two loads, and delayed stores are left to the model checker. A call of the Go runtime, such as a copy, counts
 // as one instruction that has no stops. The Go GC is off during an execution, so its write barriers do not run. A call
-// that hangs ends in the timeout of go test.
+// that hangs ends in the timeout of go test. A call's path can depend on its CPU, so the test misses a few stops, and
+// logs their number.
 package compiled

@@ -36,11 +36,11 @@ var vacuumCall = call{"Vacuum", nil, (*client).vacuum}
 // the guard that the call ends.
 type state struct {
 	name  string
-	reach func(c cast, open func())
+	reach func(c roles, open func())
 }
 
-// The cast of a program are the clients that act before the pause.
-type cast struct {
+// The roles of a program are the clients that act before the pause.
+type roles struct {
 	own    *client // makes the call
 	writer *client // commits during the pause, if it has a transaction
 	reader *client // releases its guard during the pause, if it has one
@@ -60,10 +60,10 @@ func (c *client) run(transactions int, finish func(*client)) {
 
 var (
 	// The first call creates the manager's structures.
-	first = state{"first", func(_ cast, open func()) { open() }}
+	first = state{"first", func(_ roles, open func()) { open() }}
 
 	// Transactions that finish in order take the fast paths.
-	steady = state{"steady", func(c cast, open func()) {
+	steady = state{"steady", func(c roles, open func()) {
 		c.own.read()
 		c.own.run(4, (*client).commit)
 		open()
@@ -72,7 +72,7 @@ var (
 	}}
 
 	// The call overtakes an older writer and an older reader, after aborts.
-	overtaking = state{"overtaking", func(c cast, open func()) {
+	overtaking = state{"overtaking", func(c roles, open func()) {
 		c.writer.begin()
 		c.own.run(2, (*client).commit)
 		c.reader.hold()
@@ -83,7 +83,7 @@ var (
 	}}
 
 	// The call ends the oldest transaction or guard. A prune waits for it, and the manager's windows have moved on.
-	oldest = state{"oldest", func(c cast, open func()) {
+	oldest = state{"oldest", func(c roles, open func()) {
 		c.other.run(2, (*client).rollback)
 		c.own.run(3, (*client).commit)
 		open()
@@ -100,7 +100,7 @@ var (
 // Readers would complete or undo some races before a writer could show them. So the readers come first only at the
 // stop after a write. At the stop before the next write, the shared state is the same and the writers come first.
 func (p program) prepare(e *execution, readersFirst bool) (call func(), others []func()) {
-	c := cast{e.newClient(p.handle), e.newClient(bySession), e.newClient(p.handle), e.newClient(bySession)}
+	c := roles{e.newClient(p.handle), e.newClient(bySession), e.newClient(p.handle), e.newClient(bySession)}
 	p.state.reach(c, func() {
 		for _, step := range p.call.before {
 			step(c.own)
