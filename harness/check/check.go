@@ -71,6 +71,8 @@ type checker struct {
 	nextBegun  []int32
 	commits    [][2]int64 // see mayHaveFinished
 
+	noDiscardUntil *int64 // see mayHaveDiscarded; nil until it is needed
+
 	heldBy map[int32][]int32 // what holds back what is forgotten at a node: a guard, Pins
 
 	byWorker [][]int32 // see overlapping

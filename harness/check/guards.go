@@ -280,8 +280,8 @@ func (c *checker) mayHaveFinished(from, to int64) bool {
 
 // tooOld: q, about snapshot s, was refused as too old. That needs a reason:
 // something may have finished since (a manager that does not collapse needs a commit),
-// or may have been forgotten; and no guard of the same snapshot may live. Only after
-// a prune may RetainSnapshot refuse a snapshot that has a guard.
+// or may have been forgotten, or a reserved xid may have been discarded; and no guard of the same snapshot may live.
+// Only after a prune may RetainSnapshot refuse a snapshot that has a guard.
 func (c *checker) tooOld(q, s int32) {
 	if s == none {
 		return
@@ -304,7 +304,7 @@ func (c *checker) tooOld(q, s int32) {
 	if c.mayHaveFinished(c.ops[s].Call, o.Return) {
 		return
 	}
-	if c.firstPrune <= o.Return {
+	if c.firstPrune <= o.Return || c.mayHaveDiscarded(o.Return) {
 		return
 	}
 	c.bad(fmt.Sprintf("%s, but no transaction has finished or been pruned since the snapshot", c.say(q)), c.pair(s, q)...)

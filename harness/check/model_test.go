@@ -247,7 +247,26 @@ func (s state) effects(o call) []state {
 	if s.answer(m, o) {
 		return []state{s}
 	}
+	if o.Result == history.TooOld && !m.ordered {
+		return s.discards(o)
+	}
 	return nil
+}
+
+// discards returns the states in which a discarded xid has made the snapshot of o too old. Only a guard prevents that.
+func (s state) discards(o call) (states []state) {
+	old := s
+	if old.stale = s.captured; !old.answer(o.m, o) {
+		return nil
+	}
+	for x := core.Xid(1); x < 16; x++ {
+		if t := s; (s.begun|s.committed)&bit(x) == 0 {
+			t.void |= bit(x)
+			t.reach(x + 1)
+			states = append(states, t)
+		}
+	}
+	return states
 }
 
 // finishes reports whether a finish of x ends as o says.

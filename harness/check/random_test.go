@@ -18,6 +18,8 @@ type family struct {
 	nearly bool // of a thousand violations it misses one at most
 	loose  bool // xids are not ordered
 	whole  bool // snapshots record all that they hide
+
+	refuses bool // a changed Lookup fails as too old
 }
 
 // What the checker decides exactly, and what only by necessary conditions.
@@ -50,6 +52,8 @@ var (
 		{name: "unordered, replay", loose: true, kinds: []history.Kind{
 			history.ObserveCommitted, history.ObserveCommitted, history.Begin, history.Commit, history.Snapshot, history.Lookup, history.Status, history.PeekNext,
 		}},
+		{name: "unordered, too old", loose: true, refuses: true, kinds: append(slices.Clone(borns),
+			history.Retain, history.Lookup, history.Lookup, history.Lookup)},
 	}
 )
 
@@ -364,6 +368,10 @@ func (g *generator) mutate(h *history.History) {
 		d := int64(r.IntN(80)) - 40
 		o.Call += d
 		o.Return += d
+		return
+	}
+	if g.f.refuses && o.Kind == history.Lookup && o.Of != 0 {
+		o.Result, o.Yes = history.TooOld, false
 		return
 	}
 	switch o.Kind {

@@ -107,6 +107,30 @@ func (c *checker) surelyActive(hs []horizon) {
 	}
 }
 
+// mayHaveDiscarded reports whether the manager can have discarded a reserved xid by the given time. An unordered
+// manager may reserve and discard xids at any time, and no call needs to see that. The history rules it out only if
+// a later call sees a bound below which every xid is handed out.
+func (c *checker) mayHaveDiscarded(by int64) bool {
+	if c.h.Ordered {
+		return false
+	}
+	if c.noDiscardUntil == nil {
+		unused, until := core.Xid(1), int64(first)
+		for k := range c.txns {
+			if t := &c.txns[k]; t.x == unused && !t.named {
+				unused++
+			}
+		}
+		for i := range c.ops { // by call
+			if o := &c.ops[i]; o.Next != core.None && o.Next <= unused {
+				until = o.Call
+			}
+		}
+		c.noDiscardUntil = &until
+	}
+	return by >= *c.noDiscardUntil
+}
+
 // overlapping yields the operations of other workers that q overlaps.
 func (c *checker) overlapping(q int32) func(func(int32) bool) {
 	if c.byWorker == nil {
