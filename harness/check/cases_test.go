@@ -55,6 +55,22 @@ func verdict(v *Verdict) string {
 	return strings.Join(ops, " ") + ": " + v.Violation.Text
 }
 
+// Each refusal asks whether a transaction has finished. If each one scanned the history, the check would be quadratic.
+func TestRefusalsShareOneScan(t *testing.T) {
+	h, err := history.ReadFile("testdata/cases/too-old-discard-unseen.txt") // no transaction finishes in it
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := newChecker(h, newPast())
+	if v := c.run(); v != nil {
+		t.Fatal(v)
+	}
+	c.ops[0].Kind = history.AllocateCommitted
+	if c.mayHaveFinished(c.ops[0].Call, c.ops[0].Return) {
+		t.Error("the checker has scanned the history again")
+	}
+}
+
 // TestReports: a violation as JSON and as a page says the same, and the page
 // needs nothing else.
 func TestReports(t *testing.T) {

@@ -70,8 +70,7 @@ type checker struct {
 	later      []later // commits, by call
 	nextBegun  []int32
 	commits    [][2]int64 // see mayHaveFinished
-
-	noDiscardUntil *int64 // see mayHaveDiscarded; nil until it is needed
+	gapless    int32      // see findGapless; none if there is no such call
 
 	heldBy map[int32][]int32 // what holds back what is forgotten at a node: a guard, Pins
 
@@ -107,6 +106,7 @@ func (c *checker) run() (v *Violation) {
 	c.nodes()
 	c.snapshots()
 	c.index()
+	c.findGapless()
 	c.facts()
 	newSchedule(c).run()
 	return nil

@@ -66,10 +66,11 @@
 //     higher ObserveCommitted is called.
 //   - ErrTooOld is accepted if a transaction may have finished or been pruned since
 //     the snapshot, and no guard taken with the snapshot is live. After a prune,
-//     RetainSnapshot may return it for a guarded snapshot too. An unordered manager
-//     may also return it for an unguarded snapshot after discarding a reserved xid.
-//     The checker assumes such a discard, unless a later call sees a bound below which
-//     every xid is handed out.
+//     RetainSnapshot may return it for a guarded snapshot too. In an unordered manager,
+//     discarding a reserved xid counts as a finish. The checker assumes such a discard
+//     unless a later snapshot, checkpoint or PeekNext records a bound, and completed calls
+//     hand out every xid below that bound. So after one unused xid, it accepts ErrTooOld
+//     without a reason.
 //   - In an unordered manager, an xid that was never handed out may count as committed
 //     once the bound is above it, as a discarded reserved xid. The checker assumes
 //     that ordered managers do not discard xids.

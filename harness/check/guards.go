@@ -260,6 +260,7 @@ func (c *checker) commitsLater(count func(*txn) bool) {
 // mayHaveFinished reports whether a transaction can have finished in that time.
 func (c *checker) mayHaveFinished(from, to int64) bool {
 	if c.commits == nil { // calls, and the latest return of those so far
+		c.commits = [][2]int64{} // not nil, so that a history without a finish is scanned only once too
 		for i := range c.ops {
 			o := &c.ops[i]
 			switch o.Kind {
@@ -304,10 +305,17 @@ func (c *checker) tooOld(q, s int32) {
 	if c.mayHaveFinished(c.ops[s].Call, o.Return) {
 		return
 	}
-	if c.firstPrune <= o.Return || c.mayHaveDiscarded(o.Return) {
+	if c.firstPrune <= o.Return {
 		return
 	}
-	c.bad(fmt.Sprintf("%s, but no transaction has finished or been pruned since the snapshot", c.say(q)), c.pair(s, q)...)
+	text := fmt.Sprintf("%s, but no transaction has finished or been pruned since the snapshot", c.say(q))
+	switch {
+	case c.h.Ordered:
+		c.bad(text, c.pair(s, q)...)
+	case c.gapless != none && c.ops[c.gapless].Call > o.Return:
+		text += "; no xid was discarded either, because calls hand out every xid below a later bound: "
+		c.bad(text+c.say(c.gapless), append(c.pair(s, q), int(c.gapless))...)
+	}
 }
 
 // A horizon is an answer of OldestRequired, or the cutoff of a checkpoint.

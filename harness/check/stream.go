@@ -15,7 +15,8 @@ import (
 // violations that [Check] finds: a wrong Lookup in an older snapshot, a second
 // Release in a later window, an old snapshot's visibility of transactions that
 // finished in its own window, and a wrong PinCount of an Xid pinned in an earlier
-// window. If operations always overlap, the whole history is one window.
+// window. In an unordered manager, it usually finds an ErrTooOld without a reason only
+// in the first window. If operations always overlap, the whole history is one window.
 //
 // A Stream is not safe for concurrent use.
 type Stream struct {

@@ -107,28 +107,19 @@ func (c *checker) surelyActive(hs []horizon) {
 	}
 }
 
-// mayHaveDiscarded reports whether the manager can have discarded a reserved xid by the given time. An unordered
-// manager may reserve and discard xids at any time, and no call needs to see that. The history rules it out only if
-// a later call sees a bound below which every xid is handed out.
-func (c *checker) mayHaveDiscarded(by int64) bool {
-	if c.h.Ordered {
-		return false
+// findGapless finds the last call that recorded a bound without a gap: completed calls hand out every xid below it,
+// earlier or later. An unordered manager may discard reserved xids unseen, but it cannot have done so before that call.
+func (c *checker) findGapless() {
+	unused := core.Xid(1)
+	for k := 0; k < len(c.txns) && c.txns[k].x == unused && !c.txns[k].named; k++ {
+		unused++
 	}
-	if c.noDiscardUntil == nil {
-		unused, until := core.Xid(1), int64(first)
-		for k := range c.txns {
-			if t := &c.txns[k]; t.x == unused && !t.named {
-				unused++
-			}
+	c.gapless = none
+	for i := range c.ops { // by call
+		if next := c.ops[i].Next; next != core.None && next <= unused {
+			c.gapless = int32(i)
 		}
-		for i := range c.ops { // by call
-			if o := &c.ops[i]; o.Next != core.None && o.Next <= unused {
-				until = o.Call
-			}
-		}
-		c.noDiscardUntil = &until
 	}
-	return by >= *c.noDiscardUntil
 }
 
 // overlapping yields the operations of other workers that q overlaps.
