@@ -27,6 +27,12 @@ func TestStructureMutants(t *testing.T) {
 	}
 }
 
+// TestSweepMutants checks that the model checker kills each mutant of concurrent sweeps.
+func TestSweepMutants(t *testing.T) {
+	testsize.Compiles(t)
+	mutationtest.Mutate(t, ".", "sweep.mutants", "sim").Kill(t, "^TestSweepBelowSettledMark$")
+}
+
 // TestClockMutants checks that the model checker kills each mutant of the logical clock twice: on the clock alone, and
 // through the manager.
 func TestClockMutants(t *testing.T) {

@@ -3133,7 +3133,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 	last := d.prunes.Rules()[s.rules-1]
 	c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
 	if fault.On == "epoch/sweep-unpushed" {
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+		d.spans(s.next, s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
 				left = &sweep{s.rules, x, s.end}
@@ -3146,7 +3146,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return left == nil
 		})
 	} else if fault.On == "epoch/sweep-unwalked" {
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+		d.spans(s.next, s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
 				left = &sweep{s.rules, x, s.end}
@@ -3158,7 +3158,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return left == nil
 		})
 	} else if fault.On == "epoch/sweep-resumes-late" {
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+		d.spans(s.next, s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
 				left = &sweep{s.rules, end, s.end}
@@ -3171,7 +3171,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return left == nil
 		})
 	} else {
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+		d.spans(s.next, s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
 				left = &sweep{s.rules, x, s.end}
