@@ -89,10 +89,18 @@ func soakEnds(m *Manager, guards uint64) error {
 	m.PruneAborted(m.PeekNext())
 	// Each new segment pays for a bounded part of the compaction, including the sweep of this prune. So the log
 	// needs up to as many new xids as it has had.
-	for range uint64(m.PeekNext()) + 8*uint64(m.halfSegment) + 2*slotCost*uint64(m.guards.Len()) {
-		if err := m.Commit(m.Begin()); err != nil {
+	fourSegments, last := 8*uint64(m.halfSegment), core.None
+	for left := uint64(m.PeekNext()) + fourSegments + 2*slotCost*uint64(m.guards.Len()); left > 0; left-- {
+		x := m.Begin()
+		if err := m.Commit(x); err != nil {
 			return err
 		}
+		// If the Go runtime moves this stack, Begin may switch to another cursor. With the hardware clock, the seals
+		// of the abandoned block then need a frame until the next compaction.
+		if x != last+1 {
+			left = max(left, fourSegments)
+		}
+		last = x
 	}
 	if x, ok := m.OldestActive(); ok {
 		return fmt.Errorf("at the end %d is active", x)
