@@ -27,10 +27,11 @@ func TestStructureMutants(t *testing.T) {
 	}
 }
 
-// TestSweepMutants checks that the model checker kills each mutant of concurrent sweeps.
+// TestSweepMutants checks that the tests of sweeps, with the model checker, kill each of their mutants.
 func TestSweepMutants(t *testing.T) {
 	testsize.Compiles(t)
-	mutationtest.Mutate(t, ".", "sweep.mutants", "sim").Kill(t, "^TestSweepBelowSettledMark$")
+	const tests = "^TestSweep(LosesToSummary|PushesPastLastRule|StartsAtItsRules)$"
+	mutationtest.Mutate(t, ".", "sweep.mutants", "sim").Kill(t, tests)
 }
 
 // TestClockMutants checks that the model checker kills each mutant of the logical clock twice: on the clock alone, and

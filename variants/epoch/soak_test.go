@@ -95,8 +95,8 @@ func soakEnds(m *Manager, guards uint64) error {
 		if err := m.Commit(x); err != nil {
 			return err
 		}
-		// If the Go runtime moves this stack, Begin may switch to another cursor. With the hardware clock, the seals
-		// of the abandoned block then need a frame until the next compaction.
+		// Begin may switch to another cursor if the Go runtime moves this goroutine or its stack. With the hardware
+		// clock, the seals of the abandoned block then need a frame until the next compaction.
 		if x != last+1 {
 			left = max(left, fourSegments)
 		}

@@ -57,6 +57,24 @@ func TestLongSweep(t *testing.T) {
 	}
 }
 
+// TestSweepStartsAtItsRules checks that old pinned aborts do not delay the sweep of a later prune.
+func TestSweepStartsAtItsRules(t *testing.T) {
+	m := With(Options{Segment: 2, Block: 1, Fan: 2})
+	for range 10 {
+		x := m.Begin()
+		rollback(t, m, x)
+		if err := m.Pin(x); err != nil {
+			t.Fatal(err)
+		}
+	}
+	m.PruneAborted(m.PeekNext())
+	rollback(t, m, m.Begin())
+	m.PruneAborted(m.PeekNext())
+	if n := len(m.log.Current().Prunes().Rules()); n != 0 {
+		t.Errorf("%d rules are left after a prune of one abort", n)
+	}
+}
+
 // TestPrunePassesIdleBlock: a block that no goroutine uses any more does not make every prune read
 // the log from there on.
 func TestPrunePassesIdleBlock(t *testing.T) {

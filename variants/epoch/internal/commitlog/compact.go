@@ -57,7 +57,7 @@ func (l *Log) Compact(g *guards.Table) {
 	next.compactions++
 	next.dropped = max(d.dropped, c.dropped)
 	next.replace(c.changes)
-	next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
+	next.settled = next.firstUncommitted(next.afterScanned(next.upToLow(d.settled)), l.xids.PeekNext())
 	next.closeGaps(c.oldest)
 	if invariants.Enabled && next.settled < d.settled {
 		panic("epoch: the settled mark fell")

@@ -47,6 +47,22 @@ func (m *LowMark) catchUp(xmax core.Xid) {
 	}
 }
 
+// upToLow moves x up to the low mark without reading the arrays, but stops at an abort in a summary (I6). The low mark
+// may have passed that abort, if a compaction rewrote it in the array and then lost to one that had summarized it.
+func (d *Directory) upToLow(x core.Xid) core.Xid {
+	low := max(x, d.log.Low.Load())
+	d.spans(x, low, false, nil, func(s *Segment, x, end core.Xid) bool {
+		if s != nil && s.compacted() {
+			if abort := d.nextAbort(s, x, end); abort < end {
+				low = abort
+				return false
+			}
+		}
+		return true
+	})
+	return low
+}
+
 // firstUncommitted returns the first xid in [from, to) that does not count as committed, or to.
 func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
 	first := to

@@ -692,7 +692,7 @@ func (l *Log) Compact(g *guards.Table) {
 		next.compactions++
 		next.dropped = max(d.dropped, c.dropped)
 		next.replace(c.changes)
-		next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
+		next.settled = next.firstUncommitted(next.afterScanned(next.upToLow(d.settled)), l.xids.PeekNext())
 		next.closeGaps(c.oldest)
 		if invariants.Enabled && next.settled < d.settled {
 			panic("epoch: the settled mark fell")
@@ -744,7 +744,7 @@ func (l *Log) Compact(g *guards.Table) {
 			next.dropped = max(d.dropped, c.dropped)
 		}
 		next.replace(c.changes)
-		next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
+		next.settled = next.firstUncommitted(next.afterScanned(next.upToLow(d.settled)), l.xids.PeekNext())
 		next.closeGaps(c.oldest)
 		if invariants.Enabled && next.settled < d.settled {
 			panic("epoch: the settled mark fell")
@@ -2518,6 +2518,20 @@ func (m *LowMark) catchUp(xmax core.Xid) {
 	}
 }
 
+func (d *Directory) upToLow(x core.Xid) core.Xid {
+	low := max(x, d.log.Low.Load())
+	d.spans(x, low, false, nil, func(s *Segment, x, end core.Xid) bool {
+		if s != nil && s.compacted() {
+			if abort := d.nextAbort(s, x, end); abort < end {
+				low = abort
+				return false
+			}
+		}
+		return true
+	})
+	return low
+}
+
 func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
 	first := to
 	if fault.On == "epoch/low-trusts-reused" {
@@ -3133,7 +3147,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 	last := d.prunes.Rules()[s.rules-1]
 	c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
 	if fault.On == "epoch/sweep-unpushed" {
-		d.spans(s.next, s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
 				left = &sweep{s.rules, x, s.end}
@@ -3146,7 +3160,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return left == nil
 		})
 	} else if fault.On == "epoch/sweep-unwalked" {
-		d.spans(s.next, s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
 				left = &sweep{s.rules, x, s.end}
@@ -3158,7 +3172,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return left == nil
 		})
 	} else if fault.On == "epoch/sweep-resumes-late" {
-		d.spans(s.next, s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
 				left = &sweep{s.rules, end, s.end}
@@ -3171,7 +3185,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return left == nil
 		})
 	} else {
-		d.spans(s.next, s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
 				left = &sweep{s.rules, x, s.end}
