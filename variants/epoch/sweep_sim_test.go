@@ -29,6 +29,8 @@ func searchSweeps(t *testing.T, preemptions int, program sched.Program, check fu
 // TestSweepLosesToSummary runs a compaction beside a prune, which compacts too, and beside a reader that moves the low
 // mark. The prune's compaction may rewrite the abort and then lose to the other one, which has summarized the abort
 // earlier. A later sweep must still remove the abort from that summary.
+//
+//ci:skip sim -- The step coverage runs it.
 func TestSweepLosesToSummary(t *testing.T) {
 	var (
 		m       *Manager
