@@ -11,7 +11,7 @@ import (
 // TestStructureMutants checks that the property tests of each internal package kill that package's mutants.
 func TestStructureMutants(t *testing.T) {
 	testsize.Compiles(t)
-	const tests = "^Test(.*Model|Trie|SweptFrameStays|SearchesSkipRuns)$"
+	const tests = "^Test(.*Model|Trie|SweptFrameStays|UpToLow|SearchesSkipRuns)$"
 	mutated, binaries := mutationtest.Mutate(t, ".", "structures.mutants"), map[string]mutationtest.Binary{}
 	for _, m := range mutated.Mutants {
 		name := path.Dir(m.Name)

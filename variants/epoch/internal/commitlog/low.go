@@ -48,7 +48,8 @@ func (m *LowMark) catchUp(xmax core.Xid) {
 }
 
 // upToLow moves x up to the low mark without reading the arrays, but stops at an abort in a summary (I6). The low mark
-// may have passed that abort, if a compaction rewrote it in the array and then lost to one that had summarized it.
+// can pass such an abort: one compaction summarizes it, another marks it Pruned in the array, and only the first is
+// installed. The caller may be that first compaction, so d must already have its summaries.
 func (d *Directory) upToLow(x core.Xid) core.Xid {
 	low := max(x, d.log.Low.Load())
 	d.spans(x, low, false, nil, func(s *Segment, x, end core.Xid) bool {
