@@ -110,11 +110,13 @@ func (c *checker) surelyActive(hs []horizon) {
 // findGapless finds the last call that recorded a bound without a gap: completed calls hand out every xid below it,
 // earlier or later. An unordered manager may discard reserved xids unseen, but it cannot have done so before that call.
 func (c *checker) findGapless() {
+	if c.gapless = none; c.h.Ordered {
+		return
+	}
 	unused := core.Xid(1)
 	for k := 0; k < len(c.txns) && c.txns[k].x == unused && !c.txns[k].named; k++ {
 		unused++
 	}
-	c.gapless = none
 	for i := range c.ops { // by call
 		if next := c.ops[i].Next; next != core.None && next <= unused {
 			c.gapless = int32(i)
