@@ -3,6 +3,8 @@ package evidence
 import (
 	"errors"
 	"fmt"
+
+	"xidlab/harness/result"
 )
 
 // Check is the result of xbench check, which records and checks histories of real threads.
@@ -54,9 +56,10 @@ type Checked struct {
 	Lacks       []string     `json:"lacks,omitempty"`       // optional interfaces of package core that the manager lacks; their operations were skipped
 
 	// These say how far the scale check went. They are 0 if it did not run.
-	Workers   int `json:"workers,omitempty"`
-	Readers   int `json:"readers,omitempty"`    // open at once
-	ReaderAge int `json:"reader_age,omitempty"` // of the oldest, in commits
+	Workers   int         `json:"workers,omitempty"`
+	Readers   int         `json:"readers,omitempty"`    // open at once
+	ReaderAge int         `json:"reader_age,omitempty"` // of the oldest, in commits
+	Ages      result.Ages `json:"ages,omitzero"`
 }
 
 // Conformance counts the checks of the conformance suite.

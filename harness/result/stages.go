@@ -104,9 +104,18 @@ type Check struct {
 	Blocked     bool   `json:"blocked,omitempty"`     // a call did not return, so the variant was not measured
 
 	// These say how far the scale check went. They are 0 if it did not run.
-	Workers   int `json:"workers,omitempty"`
-	Readers   int `json:"readers,omitempty"`    // open at once
-	ReaderAge int `json:"reader_age,omitempty"` // of the oldest, in commits
+	Workers   int  `json:"workers,omitempty"`
+	Readers   int  `json:"readers,omitempty"`    // open at once
+	ReaderAge int  `json:"reader_age,omitempty"` // of the oldest, in commits
+	Ages      Ages `json:"ages,omitzero"`
+}
+
+// Ages count the later transactions that each thing has outlasted in the scale check. One that was not aged has 0.
+type Ages struct {
+	Writer int `json:"writer,omitempty"`
+	Abort  int `json:"abort,omitempty"`
+	Pin    int `json:"pin,omitempty"`
+	Commit int `json:"commit,omitempty"` // that has not finished
 }
 
 // Passed reports whether the check was meaningful and found no violation.

@@ -16,6 +16,9 @@ type Call struct {
 	Called, Returned int64
 	Applied          int64 // when the apply of a Commit has returned
 
+	// Begun counts the transactions before the call, if the check has left their calls out.
+	Begun int64
+
 	// TS is the result of StartRead or Discardable, the argument of EndRead or apply, or the second result of
 	// ListReaders. In an engine with xids, it is the result of Begin or Horizon, or the xid in the arguments.
 	TS   uint64
@@ -23,6 +26,12 @@ type Call struct {
 
 	reader  uint64 // the xid of the snapshot's own transaction, if Begin takes the snapshots
 	forgets uint64 // the argument of a ForgetAborted just before Horizon, or 0
+}
+
+// Call returns a call that no log has recorded, without its times. value is its TS. A call of StartRead or Sees also
+// takes the instant of the snapshot, and Sees takes its result.
+func (e *Engine) Call(m Method, value, instant uint64, sees bool) Call {
+	return Call{Method: m, style: e.Style, session: 1, TS: value, reader: instant, sees: sees, Applied: Never}
 }
 
 // A readerList is the first result of ListReaders.

@@ -143,21 +143,19 @@ func CPULimit(cpus int) string { return "This curve holds for " + format.Plural(
 
 // CheckNotes says what the short checks without a violation show.
 func CheckNotes(checks []result.Check) (notes []string) {
-	var operations, workers, readers, ages []int
+	var operations []int
+	var passed []result.Check
 	var vacuous []string
 	for _, c := range checks {
 		if c.Passed() {
-			operations = append(operations, c.Operations)
-			workers, readers, ages = append(workers, c.Workers), append(readers, c.Readers), append(ages, c.ReaderAge)
+			operations, passed = append(operations, c.Operations), append(passed, c)
 		} else if c.Violation == "" {
 			vacuous = append(vacuous, c.Variant)
 		}
 	}
 	if n := len(operations); n > 0 {
 		who := cmp.Or(when(n < len(checks), fmt.Sprintf("on %d of %d variants", n, len(checks))), "per variant")
-		if slices.Min(workers) > 0 {
-			who += ", nor with " + format.Reach(slices.Min(workers), slices.Min(readers), slices.Min(ages))
-		}
+		who += Reach(passed)
 		notes = append(notes, fmt.Sprintf("No violation in at least %s operations %s; xbench explore checks more.",
 			format.Compact(slices.Min(operations)), who))
 	}

@@ -10,12 +10,13 @@ import (
 	"xidlab/internal/horizon"
 )
 
-// A reader is a guard that checks its own answers by four rules:
+// A reader is a guard that checks its own answers by five rules:
 //
 //  1. A commit that returned before Retain was called is visible.
 //  2. A commit that was called after Retain returned is invisible.
 //  3. The answer for a row never changes. So no commit is visible before it has stamped its row.
 //  4. No horizon has passed an invisible row, and the vacuum's CSNs cover the guard.
+//  5. An abort is invisible until the manager may forget it. A horizon may pass it unless it is pinned.
 //
 // A writer counts its Commit before the call and after the return. A reader loads the returns before its Retain,
 // and the calls after it. A preemption can therefore only make a rule apply to fewer commits.
@@ -23,6 +24,7 @@ type reader struct {
 	*session
 	snap                     core.Snapshot
 	lastReturned, lastCalled int64
+	started                  moment
 	answers                  []answer
 }
 
@@ -38,7 +40,7 @@ func (s *session) startRead() *reader {
 		r.snap, err = s.Retain()
 		must(err)
 	})
-	r.lastCalled = s.called.Load()
+	r.snap, r.lastCalled, r.started = r.snap.WithOwner(core.None), s.called.Load(), s.now()
 	r.watch(s.committed(r.lastReturned).Load())
 	return r
 }
@@ -47,14 +49,6 @@ func (s *session) startRead() *reader {
 func (r *reader) csn() uint64 {
 	_, _, _, _, csn := r.snap.Parts()
 	return csn
-}
-
-// broken takes the timestamps of a failure. For an engine with xids, it names the mark and the horizon instead.
-func (p *phase) broken(promise calllog.Promise, got, other uint64, mark, horizon core.Xid) *calllog.Failure {
-	if p.engine.HasXids() {
-		return &calllog.Failure{Promise: promise, Style: p.engine.Style, Got: uint64(horizon), Other: uint64(mark)}
-	}
-	return &calllog.Failure{Promise: promise, Got: got, Other: other}
 }
 
 // watch looks a row up now, and at each reread. v may be nil.
@@ -67,9 +61,11 @@ func (r *reader) watch(v *version) {
 func (r *reader) reread() {
 	for _, a := range r.answers {
 		if visible, ok := r.lookup(a.version); ok && visible != a.visible {
+			mark := core.Xid(a.stamp())
+			f := r.broken(calllog.SeesOnlyApplied, r.csn(), uint64(mark), mark, 0)
 			r.fail("a reader's answer for a row has changed; "+
 				"look for a commit that is published before it has been applied, or before an earlier one",
-				r.broken(calllog.SeesOnlyApplied, r.csn(), a.stamp(), core.Xid(a.stamp()), 0))
+				r.withCalls(f, a.version, mark, visible))
 		}
 	}
 }
@@ -82,35 +78,66 @@ func (r *reader) endRead() {
 
 // lookup reports false for ok if v is nil, or if there is no answer.
 func (r *reader) lookup(v *version) (visible, ok bool) {
-	if v == nil {
+	if v == nil || v.aborted && !r.mustHide(v) {
 		return false, false
 	}
 	v.latch.Lock()
 	defer v.latch.Unlock()
-	visible, err := r.snap.Lookup(v.mark)
+	mark := v.mark
+	visible, err := r.snap.Lookup(mark)
 	called, returned := v.called.Load(), v.returned.Load() // after the lookup, so 0 also held during it
-	switch h := core.Xid(r.highestHorizon.Load()); {
+	h := core.Xid(r.highestHorizon.Load())
+	fail := func(text string, promise calllog.Promise, got, other uint64) {
+		r.fail(text, r.withCalls(r.broken(promise, got, other, mark, h), v, mark, visible))
+	}
+	tooHigh := func(what string, promise calllog.Promise) {
+		fail(fmt.Sprintf("the horizon %d is above %d, which is %s; %s", h, mark, what, horizon.TooHigh),
+			promise, uint64(h)-1, r.csn())
+	}
+	switch {
 	case errors.Is(err, core.ErrTooOld) && r.horizon == nil: // the snapshot is not registered
 	case err != nil:
 		r.fail("a lookup through a live guard failed: "+err.Error(), nil)
 	case !visible && returned != 0 && returned <= r.lastReturned:
-		r.fail(fmt.Sprintf("a reader misses the commit of %d, which returned before the reader began", v.mark),
-			r.broken(calllog.SeesReturned, r.csn(), uint64(v.mark), v.mark, h))
+		fail(fmt.Sprintf("a reader misses the commit of %d, which returned before the reader began", mark),
+			calllog.SeesReturned, r.csn(), uint64(mark))
+	case visible && v.aborted:
+		fail(fmt.Sprintf("a reader sees %d, although no prune may have forgotten its abort", mark),
+			calllog.HidesAborted, 0, 0)
 	case visible && (called == 0 || called > r.lastCalled):
-		r.fail(fmt.Sprintf("a reader sees %d, whose commit was not called before the reader began", v.mark),
-			r.broken(calllog.SeesOnlyCalled, uint64(v.mark), r.csn(), v.mark, h))
-	case !visible && v.mark < h:
-		r.fail(fmt.Sprintf("the horizon %d is above %d, which is invisible to an open reader; %s",
-			h, v.mark, horizon.TooHigh), r.broken(calllog.KeepsOpenReader, uint64(h)-1, r.csn(), v.mark, h))
+		fail(fmt.Sprintf("a reader sees %d, whose commit was not called before the reader began", mark),
+			calllog.SeesOnlyCalled, uint64(mark), r.csn())
+	case visible || mark >= h:
+	case v.pinned:
+		tooHigh("pinned", calllog.KeepsActive)
+	case v.aborted:
+	case called == 0:
+		tooHigh("active", calllog.KeepsActive)
+	default:
+		tooHigh("invisible to an open reader", calllog.KeepsOpenReader)
 	}
 	return visible, err == nil
 }
 
+// mustHide reports whether the manager must still know that v has aborted. Of the designs with only sessions, that
+// applies only to an engine whose aborted rows stay in place.
+func (p *phase) mustHide(v *version) bool {
+	if only, ok := core.AsSessionsOnly(p.manager); ok {
+		engine, ok := only.Design.(interface{ Hides(aborted core.Xid) bool })
+		return ok && engine.Hides(v.mark)
+	}
+	return v.pinned || v.mark >= p.pruned
+}
+
+func (p *phase) askHorizon() {
+	if p.horizon != nil && p.highestHorizon.raise(int64(min(p.horizon(), core.MaxXid+1))) {
+		p.horizonRose.Store(new(p.now()))
+	}
+}
+
 // vacuum makes the calls by which a store decides what to remove.
 func (r *reader) vacuum() {
-	if r.horizon != nil {
-		r.highestHorizon.raise(int64(min(r.horizon(), core.MaxXid+1)))
-	}
+	r.askHorizon()
 	csn := r.csn()
 	if q := core.SequencerOf(r.manager); q != nil && q.OldestCSN() > csn {
 		r.fail(fmt.Sprintf("OldestCSN is above an open reader's CSN %d; %s", csn, horizon.TooHigh), nil)

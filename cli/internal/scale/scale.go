@@ -1,8 +1,8 @@
 // Package scale checks a manager at the sizes at which the store ranks it. A recorded history of that size would take
 // too long to check, so each reader checks its own answers; see reader.
 //
-// The check has two phases, each on a new manager. In the first, many workers read and commit at once. In the second,
-// one reader stays open beside a single writer. Both use only sessions, and no transaction rolls back.
+// Each phase of the check has a new manager. In the first, many workers read and commit at once. Each later one ages
+// something that the manager must remember: a reader, a writer, an abort, a pin or an unfinished commit.
 package scale
 
 import (
@@ -23,7 +23,7 @@ import (
 type Config struct {
 	New      func() core.Manager
 	Workers  int           // at least 2; a manager's MaxOpen lowers it
-	Budget   time.Duration // each phase gets half
+	Budget   time.Duration // the workers and the old reader get half each, and the other ages together up to a further half
 	Commits  int           // if positive, each phase ends after so many commits, and Budget is ignored
 	Patience time.Duration // after this time without progress, the manager counts as blocked
 	Heap     func() int64  // returns the live heap in bytes
@@ -33,6 +33,7 @@ type Config struct {
 type Result struct {
 	Workers, Readers int // the most sessions and guards that were open at once
 	Age              int // the commits that the oldest reader has outlasted
+	Ages             Ages
 
 	Violation string // its first line has the cause; "" if there is none
 	Where     string // the phase of the violation, such as "with 256 workers"
@@ -45,6 +46,9 @@ type Result struct {
 	Warning string // why there were fewer workers, if the manager has a limit that it does not declare
 }
 
+// Ages count the later transactions that each thing has outlasted. They are 0 if the manager has no such thing.
+type Ages struct{ Writer, Abort, Pin, Commit int }
+
 // A manager may have fixed tables of these sizes, and cannot declare them. It may refuse a further session or guard.
 const leastSessions, leastGuards = 16, 100
 
@@ -53,6 +57,7 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 	if limit := lifecycle.Ask(cfg.New, core.MaxOpen); limit > 1 {
 		cfg.Workers = min(cfg.Workers, limit)
 	}
+	cfg.Budget /= 2
 	p, found := perform(ctx, cfg, (*phase).manyWorkers)
 	for found.kind == noRoom {
 		r.Warning = cmp.Or(r.Warning, fmt.Sprintf("it has no room for %d workers (%s)", cfg.Workers, found.text))
@@ -61,10 +66,20 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 	}
 	r.Workers, r.Readers = int(p.sessions.peak.Load()), int(p.guards.peak.Load())
 	where := fmt.Sprintf("with %d workers", r.Workers)
-	if found.kind < unsafe && ctx.Err() == nil {
-		p, later := perform(ctx, cfg, (*phase).oldReader)
-		if r.Age = int(p.age.Load()); later.kind > found.kind {
-			found, where = later, fmt.Sprintf("after a reader was open for %d commits", r.Age)
+	goesOn := func() bool { return found.kind < unsafe && ctx.Err() == nil }
+	var steps []step
+	if goesOn() {
+		steps = p.later(&r)
+	}
+	for i := 0; i < len(steps) && goesOn(); i++ {
+		s := steps[i]
+		own := cfg
+		own.Budget /= s.parts
+		p, later := perform(ctx, own, s.body)
+		if *s.age = int(p.age.Load()); later.kind == noRoom {
+			r.Warning = cmp.Or(r.Warning, fmt.Sprintf("it has no room for over %d commits at once (%s)", *s.age, later.text))
+		} else if later.kind > found.kind {
+			found, where = later, fmt.Sprintf(s.where, *s.age)
 		}
 	}
 	if found.kind != nothing {
@@ -73,6 +88,34 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 		r.Where, r.Failure = where, cmp.Or(found.inEngine, asItIs)
 	}
 	return r
+}
+
+// A step is a phase that ages something.
+type step struct {
+	body  func(*phase)
+	parts time.Duration // it gets one of so many parts of the first phase's time
+	age   *int
+	where string
+}
+
+// later returns the phases that apply to the manager of p, and whose ages go into r.
+func (p *phase) later(r *Result) (steps []step) {
+	addIf := func(applies bool, body func(*phase), parts time.Duration, age *int, where string) {
+		if applies {
+			steps = append(steps, step{body, parts, age, where})
+		}
+	}
+	_, only := core.AsSessionsOnly(p.manager)
+	_, pins := p.manager.(core.Pinner)
+	roomy, keepsAborts := p.room >= 4, !only || p.engine != nil && p.engine.KeepsAborts
+	addIf(true, (*phase).oldReader, 1, &r.Age, "after a reader was open for %d commits")
+	addIf(roomy && (p.engine == nil || p.engine.HasXids()), (*phase).oldWriters, 3, &r.Ages.Writer,
+		"after a transaction was open during %d later ones")
+	addIf(keepsAborts, (*phase).oldAborts, 3, &r.Ages.Abort, "after %d transactions without a vacuum")
+	addIf(pins && p.horizon != nil, (*phase).oldPin, 3, &r.Ages.Pin, "after an xid was pinned for %d transactions")
+	addIf(roomy && p.stamps.Load(), (*phase).unfinishedCommits, 4, &r.Ages.Commit,
+		"after a commit was unfinished during %d later ones")
+	return steps
 }
 
 // A finding ends a phase.
@@ -101,6 +144,13 @@ type phase struct {
 	horizon   func() core.Xid // nil if the manager has no guards
 	turn      *sync.Mutex     // of the writers; nil unless the manager allows only one
 	unlimited bool            // the conformance suite requires room for hundreds of its sessions and guards
+	room      int             // for open transactions
+	ordered   bool            // few threads make calls, so that a failure can list those that matter
+	pruned    core.Xid        // the manager may have forgotten the aborts below it
+
+	stamps       atomic.Bool  // the manager has written a stamp back
+	clock, begun atomic.Int64 // see moment
+	horizonRose  atomic.Pointer[moment]
 
 	called, returned atomic.Int64 // they count the calls of Commit
 	recent           [1024]atomic.Pointer[version]
@@ -134,7 +184,7 @@ func (p *phase) supervise(ctx context.Context, body func(*phase)) {
 		p.open()
 		defer lifecycle.Close(p.manager)
 		if p.Commits == 0 {
-			defer time.AfterFunc(p.Budget/2, func() { p.stop.Store(true) }).Stop()
+			defer time.AfterFunc(p.Budget, func() { p.stop.Store(true) }).Stop()
 		}
 		body(p)
 		p.checkIdle()
@@ -159,7 +209,7 @@ func (p *phase) open() {
 	} else if r, ok := p.manager.(core.Retainer); ok {
 		p.horizon = func() core.Xid { h, _ := r.OldestRequired(); return h }
 	}
-	if core.MaxOpen(p.manager) == 1 {
+	if p.room = core.MaxOpen(p.manager); p.room == 1 {
 		p.turn = new(sync.Mutex)
 	}
 }
@@ -186,13 +236,22 @@ func (p *phase) catch() {
 	}
 }
 
+// catchNoRoom is deferred by a goroutine that exceeds the connections which a manager must allow.
+func (p *phase) catchNoRoom() {
+	if cause := recover(); cause != nil {
+		p.report(finding{kind: noRoom, text: fmt.Sprint(cause)})
+	}
+}
+
 // A maximum is the highest of some numbers.
 type maximum struct{ atomic.Int64 }
 
-func (m *maximum) raise(n int64) {
-	for old := m.Load(); old < n && !m.CompareAndSwap(old, n); {
+func (m *maximum) raise(n int64) (raised bool) {
+	old := m.Load()
+	for old < n && !m.CompareAndSwap(old, n) {
 		old = m.Load()
 	}
+	return old < n
 }
 
 // A gauge counts the sessions or the guards. The number that the manager holds lies between held and asked.

@@ -13,6 +13,9 @@ type version struct {
 	mark  core.Xid
 
 	called, returned atomic.Int64 // its Commit's places in the counters of the phase; 0 until then
+
+	began, ended    moment // the calls of Begin, and of Commit or Rollback
+	aborted, pinned bool   // only a phase on one goroutine sets these
 }
 
 func (v *version) stamp() uint64 {
@@ -48,6 +51,7 @@ func (s *session) writeBack(_, stamp core.Xid) {
 		if s.applying != nil {
 			s.applying(v)
 		}
+		s.stamps.Store(true)
 		v.latch.Lock()
 		v.mark = stamp
 		v.latch.Unlock()
@@ -60,11 +64,26 @@ func (s *session) write(whileOpen func(*version)) *version {
 		s.turn.Lock()
 		defer s.turn.Unlock()
 	}
+	v := s.begin()
+	whileOpen(v)
+	s.commit(v)
+	return v
+}
+
+func (s *session) begin() *version {
+	s.begun.Add(1)
 	x, err := s.Begin()
 	must(err)
-	v := &version{mark: x}
-	whileOpen(v)
-	s.writing = v
+	return &version{mark: x, began: s.now()}
+}
+
+func (s *session) abort(v *version) {
+	v.aborted, v.ended = true, s.now()
+	must(s.Rollback())
+}
+
+func (s *session) commit(v *version) {
+	s.writing, v.ended = v, s.now()
 	v.called.Store(s.called.Add(1))
 	must(s.Commit())
 	s.writing = nil
@@ -72,7 +91,6 @@ func (s *session) write(whileOpen func(*version)) *version {
 	v.returned.Store(n)
 	s.committed(n).Store(v)
 	s.highestMark.raise(int64(v.mark))
-	return v
 }
 
 // committed has the version of the nth commit that returned, until a later one replaces it.

@@ -13,8 +13,10 @@ import (
 	"xidlab/core/coretest"
 	"xidlab/harness/evidence"
 	"xidlab/harness/history"
+	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
 	"xidlab/variants"
 )
 
@@ -67,14 +69,12 @@ type scaleResults map[string]scale.Result
 
 // reach describes the sizes that every variant has reached.
 func (all scaleResults) reach() string {
-	var workers, readers, ages []int
+	var checks []result.Check
 	for _, r := range all {
-		workers, readers, ages = append(workers, r.Workers), append(readers, r.Readers), append(ages, r.Age)
+		checks = append(checks, result.Check{Workers: r.Workers, Readers: r.Readers, ReaderAge: r.Age,
+			Ages: result.Ages(r.Ages)})
 	}
-	if len(all) == 0 {
-		return ""
-	}
-	return ", nor with " + format.Reach(slices.Min(workers), slices.Min(readers), slices.Min(ages))
+	return scorecard.Reach(checks)
 }
 
 // addTo enters the results into the evidence.
@@ -82,7 +82,7 @@ func (all scaleResults) addTo(e *evidence.Check) *evidence.Check {
 	for i := range e.Subjects {
 		s := &e.Subjects[i]
 		r := all[s.Subject]
-		s.Workers, s.Readers, s.ReaderAge = r.Workers, r.Readers, r.Age
+		s.Workers, s.Readers, s.ReaderAge, s.Ages = r.Workers, r.Readers, r.Age, result.Ages(r.Ages)
 		if r.Warning != "" {
 			s.Notes = append(s.Notes, s.Subject+": "+r.Warning)
 		}

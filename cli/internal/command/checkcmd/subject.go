@@ -2,6 +2,7 @@ package checkcmd
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -171,7 +172,10 @@ func (s *Subject) Scale(ctx context.Context, workers int, budget time.Duration, 
 	s.workers, s.scaling = workers, budget
 	r := runScale(ctx, s.Invocation, s.variant, workers, budget, after)
 	if r.Failure != nil {
-		s.fail(render.Finding{By: "the scale check " + r.Where, Failure: r.Failure}, nil, "", false)
+		calls := slices.SortedFunc(slices.Values(r.Failure.Calls), func(a, b calllog.Call) int {
+			return cmp.Compare(a.Called, b.Called)
+		})
+		s.fail(render.Finding{By: "the scale check " + r.Where, Failure: r.Failure, Calls: calls}, nil, "", false)
 	}
 	return r
 }

@@ -72,7 +72,7 @@ func checkVerdict(
 		omitted = append(omitted, format.Plural(left, "recording")+" (raise -duration)")
 	}
 	if slices.ContainsFunc(subjects, func(v variants.Variant) bool { return scaled[v.Name] == scale.Result{} }) {
-		omitted = append(omitted, "many workers and an old reader")
+		omitted = append(omitted, "many workers and an old reader, writer or abort")
 	}
 	omitted = append(omitted, "rare schedules and data races (xbench explore)", "isolation (-isolation)")
 	if races > 0 && exit.Code(err) != exit.Failed {

@@ -78,7 +78,7 @@ func (s *stagedRun) checkVariant(
 		return c, err
 	}
 	scaled := subject.Scale(ctx, s.plan.mostWorkers(), scaleBudget, rep)
-	c.Workers, c.Readers, c.ReaderAge = scaled.Workers, scaled.Readers, scaled.Age
+	c.Workers, c.Readers, c.ReaderAge, c.Ages = scaled.Workers, scaled.Readers, scaled.Age, result.Ages(scaled.Ages)
 	cause, _, _ := strings.Cut(scaled.Violation, "\n")
 	c.Violation, c.Blocked = cmp.Or(c.Violation, cause), c.Blocked || scaled.Blocked
 	for _, warning := range checkcmd.Warnings(v.Name, suite, scaled) {
