@@ -65,7 +65,7 @@ core/xids                  : core core/internal/optional internal/sync internal/
 internal/horizon           : core
 internal/lifecycle         : core
 internal/stack             : internal/format
-internal/calllog           : core core/timestamp internal/format internal/stack
+internal/calllog           : core core/timestamp internal/format internal/horizon internal/stack
 internal/onerow            : core internal/horizon internal/sched
 core/coretest              : core core/spec internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
 core/coretest/starvation   : core internal/catalog internal/sched
@@ -143,7 +143,7 @@ cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
 cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits harness/pin
-cli/internal/endure        : core harness/pin harness/result internal/lifecycle
+cli/internal/endure        : core harness/pin harness/result internal/horizon internal/lifecycle
 cli/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard internal/verdict
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
@@ -154,7 +154,7 @@ cli/internal/build         : cli/internal/instrument internal/gotool internal/pa
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/verdict internal/stack internal/parameter
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/verdict internal/stack internal/parameter
 cli/internal/command       : variants harness/workload cli/internal/command/*
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
