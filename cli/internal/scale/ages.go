@@ -22,93 +22,66 @@ const (
 // Each thing has its own phase, because one can hide the loss of another. For example, an old reader holds the horizon
 // back even if the manager has forgotten an old writer.
 type ageing struct {
+	keepsOld   bool  // or else a new reader replaces old whenever the age has doubled
+	writers    bool  // two transactions stay open
+	noVacuum   bool  // so the manager must remember every abort
+	pins       bool  // an abort is pinned, so it must hold the horizon back and outlast every prune
+	abortEvery int64 // of the short transactions; 0 if they all commit
+
 	*phase
 	writer     *session // of the short transactions
 	old, young *reader
 	rows       []*version // both readers look these up at each check
-
-	abortEvery int64 // of the short transactions; 0 if they all commit
-	keepsOld   bool  // or else a new reader replaces old whenever the age has doubled
-	noVacuum   bool
-	pinned     bool
 }
 
-// start commits the first rows.
-func (a *ageing) start() {
-	a.writer, a.ordered = a.connect(), true
+var (
+	oldReader  = ageing{keepsOld: true}
+	oldWriters = ageing{writers: true, abortEvery: 8}
+	oldAborts  = ageing{noVacuum: true, abortEvery: 2}
+	oldPin     = ageing{pins: true, abortEvery: 8}
+)
+
+func (a ageing) run(p *phase) {
+	a.phase, a.writer, p.ordered = p, p.connect(), true
 	for range inARow {
 		a.rows = append(a.rows, a.writer.write(func(*version) {}))
 	}
-}
-
-// open starts both readers with the same snapshot, during a transaction that then commits. It then aborts some rows,
-// which no horizon can pass while old is open.
-func (a *ageing) open(old *session) {
-	a.rows = append(a.rows, a.writer.write(func(*version) { a.old, a.young = old.startRead(), a.connect().startRead() }))
-	for range inARow {
-		v := a.writer.begin()
-		a.writer.abort(v)
-		a.rows = append(a.rows, v)
+	sessions := []*session{p.connect(), p.connect(), a.writer}
+	if a.writers { // one shares the session of a reader, because a MaxOpen of 4 may count sessions
+		sessions = append(sessions, p.connect())
+		a.rows = append(a.rows, sessions[3].begin(), sessions[0].begin())
 	}
-}
-
-func (p *phase) oldReader() {
-	a := &ageing{phase: p, keepsOld: true}
-	a.start()
-	a.open(p.connect())
-	a.pass(p.lasts)
-	a.close()
-}
-
-// oldWriters ages two transactions, and then commits one and aborts the other. A reader that has seen both open stays
-// for a while, because the manager must still hide their rows from it.
-func (p *phase) oldWriters() {
-	a := &ageing{phase: p, abortEvery: 8}
-	a.start()
-	first, second := p.connect(), p.connect()
-	commits, aborts := first.begin(), second.begin()
-	a.rows = append(a.rows, commits, aborts)
-	a.open(second) // a MaxOpen of 4 may count sessions
-	a.pass(p.lasts)
-	first.commit(commits)
+	// The readers begin during a transaction that commits. So no horizon passes the aborts while they are open.
+	a.rows = append(a.rows, a.writer.write(func(*version) {
+		a.old, a.young = sessions[0].startRead(), sessions[1].startRead()
+	}))
+	var aborted *version
+	for range inARow {
+		aborted = a.writer.begin()
+		a.writer.abort(aborted)
+		a.rows = append(a.rows, aborted)
+	}
+	if aborted.pinned = a.pins; a.pins {
+		must(p.manager.(core.Pinner).Pin(aborted.mark))
+	}
+	a.pass(func(n int64) bool { p.age.Store(n); return !p.over(n) })
+	if a.noVacuum, aborted.pinned = false, false; a.pins {
+		p.manager.(core.Pinner).Unpin(aborted.mark)
+	} else if a.writers {
+		sessions[3].commit(a.rows[inARow])
+		a.check()
+		sessions[0].abort(a.rows[inARow+1])
+		a.keepsOld = true // it has seen both open, so the manager must still hide their rows from it
+		a.pass(func(n int64) bool { return n < min(p.age.Load(), mostAfterwards) })
+	}
 	a.check()
-	second.abort(aborts)
-	a.check()
-	a.keepsOld = true
-	a.pass(func(n int64) bool { return n < min(p.age.Load(), mostAfterwards) })
-	first.disconnect()
-	a.close()
-}
-
-// oldAborts has no vacuum, so the manager must remember every abort.
-func (p *phase) oldAborts() {
-	a := &ageing{phase: p, abortEvery: 2, noVacuum: true}
-	a.start()
-	a.open(p.connect())
-	a.pass(p.lasts)
-	a.noVacuum = false
-	a.check()
-	a.close()
-}
-
-// oldPin pins an abort, which must hold the horizon back and outlast every prune.
-func (p *phase) oldPin() {
-	a, pinner := &ageing{phase: p, abortEvery: 8, pinned: true}, p.manager.(core.Pinner)
-	a.start()
-	a.open(p.connect())
-	v := a.rows[len(a.rows)-1]
-	v.pinned = true
-	must(pinner.Pin(v.mark))
-	a.pass(p.lasts)
-	pinner.Unpin(v.mark)
-	v.pinned = false
-	a.close()
-}
-
-// lasts takes n as the age, and reports whether another transaction follows.
-func (p *phase) lasts(n int64) bool {
-	p.age.Store(n)
-	return !p.over(n)
+	a.old.endRead()
+	a.writer.write(func(*version) {})
+	a.young.vacuum()
+	a.young.endRead()
+	for _, s := range sessions {
+		s.disconnect()
+	}
 }
 
 // pass runs short transactions while more reports true for their number, and checks in between.
@@ -161,7 +134,7 @@ func (a *ageing) prune() {
 	}
 	a.askHorizon()
 	if pruner, ok := a.manager.(core.Pruner); ok {
-		if a.pruned = core.Xid(a.highestHorizon.Load()); a.pinned {
+		if a.pruned = core.Xid(a.highestHorizon.Load()); a.pins {
 			a.pruned = a.manager.PeekNext()
 		}
 		pruner.PruneAborted(a.pruned)
@@ -179,14 +152,4 @@ func (a *ageing) check() {
 		a.old.lookup(v)
 	}
 	a.old.reread()
-}
-
-func (a *ageing) close() {
-	a.old.endRead()
-	a.writer.write(func(*version) {})
-	a.young.vacuum()
-	a.young.endRead()
-	for _, s := range []*session{a.old.session, a.young.session, a.writer} {
-		s.disconnect()
-	}
 }

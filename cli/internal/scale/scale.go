@@ -66,20 +66,32 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 	}
 	r.Workers, r.Readers = int(p.sessions.peak.Load()), int(p.guards.peak.Load())
 	where := fmt.Sprintf("with %d workers", r.Workers)
-	goesOn := func() bool { return found.kind < unsafe && ctx.Err() == nil }
-	var steps []step
-	if goesOn() {
-		steps = p.later(&r)
+	// age runs a further phase, which gets one of so many parts of the first phase's time.
+	age := func(body func(*phase), parts time.Duration, reached *int, after string) {
+		if own := cfg; found.kind < unsafe && ctx.Err() == nil {
+			own.Budget /= parts
+			p, later := perform(ctx, own, body)
+			if *reached = int(p.age.Load()); later.kind == noRoom {
+				r.Warning = cmp.Or(r.Warning, fmt.Sprintf("it has no room for over %d commits (%s)", *reached, later.text))
+			} else if later.kind > found.kind {
+				found, where = later, fmt.Sprintf(after, *reached)
+			}
+		}
 	}
-	for i := 0; i < len(steps) && goesOn(); i++ {
-		s := steps[i]
-		own := cfg
-		own.Budget /= s.parts
-		p, later := perform(ctx, own, s.body)
-		if *s.age = int(p.age.Load()); later.kind == noRoom {
-			r.Warning = cmp.Or(r.Warning, fmt.Sprintf("it has no room for over %d commits at once (%s)", *s.age, later.text))
-		} else if later.kind > found.kind {
-			found, where = later, fmt.Sprintf(s.where, *s.age)
+	if found.kind < unsafe && ctx.Err() == nil { // or else p may have no manager
+		_, only := core.AsSessionsOnly(p.manager)
+		age(oldReader.run, 1, &r.Age, "after a reader was open for %d commits")
+		if p.room >= 4 && (p.engine == nil || p.engine.HasXids()) {
+			age(oldWriters.run, 3, &r.Ages.Writer, "after a writer was open for %d transactions")
+		}
+		if !only || p.engine != nil && p.engine.KeepsAborts {
+			age(oldAborts.run, 3, &r.Ages.Abort, "after %d transactions without a vacuum")
+		}
+		if _, pins := p.manager.(core.Pinner); pins && !only && p.horizon != nil {
+			age(oldPin.run, 3, &r.Ages.Pin, "after an xid was pinned for %d transactions")
+		}
+		if p.room >= 4 && p.stamps.Load() {
+			age((*phase).unfinishedCommits, 4, &r.Ages.Commit, "after a commit was unfinished during %d later ones")
 		}
 	}
 	if found.kind != nothing {
@@ -88,34 +100,6 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 		r.Where, r.Failure = where, cmp.Or(found.inEngine, asItIs)
 	}
 	return r
-}
-
-// A step is a phase that ages something.
-type step struct {
-	body  func(*phase)
-	parts time.Duration // it gets one of so many parts of the first phase's time
-	age   *int
-	where string
-}
-
-// later returns the phases that apply to the manager of p, and whose ages go into r.
-func (p *phase) later(r *Result) (steps []step) {
-	addIf := func(applies bool, body func(*phase), parts time.Duration, age *int, where string) {
-		if applies {
-			steps = append(steps, step{body, parts, age, where})
-		}
-	}
-	_, only := core.AsSessionsOnly(p.manager)
-	_, pins := p.manager.(core.Pinner)
-	roomy, keepsAborts := p.room >= 4, !only || p.engine != nil && p.engine.KeepsAborts
-	addIf(true, (*phase).oldReader, 1, &r.Age, "after a reader was open for %d commits")
-	addIf(roomy && (p.engine == nil || p.engine.HasXids()), (*phase).oldWriters, 3, &r.Ages.Writer,
-		"after a transaction was open during %d later ones")
-	addIf(keepsAborts, (*phase).oldAborts, 3, &r.Ages.Abort, "after %d transactions without a vacuum")
-	addIf(pins && p.horizon != nil, (*phase).oldPin, 3, &r.Ages.Pin, "after an xid was pinned for %d transactions")
-	addIf(roomy && p.stamps.Load(), (*phase).unfinishedCommits, 4, &r.Ages.Commit,
-		"after a commit was unfinished during %d later ones")
-	return steps
 }
 
 // A finding ends a phase.

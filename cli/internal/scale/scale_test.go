@@ -75,7 +75,7 @@ func (e *pipeline) StartRead() uint64 {
 		panic("the table is full")
 	}
 	ts := e.visible
-	if e.ahead && ts == 1 && e.next == 1 && len(e.readers) == 0 { // only the old reader
+	if e.ahead && ts == inARow && e.next == inARow && len(e.readers) == 0 { // only the old reader
 		ts++
 	}
 	e.readers = append(e.readers, ts)
@@ -118,15 +118,23 @@ func check(t *testing.T, open func() core.Manager, workers, commits int) Result 
 
 func TestCorrectManagersReachTheFullSize(t *testing.T) {
 	all := slices.Concat(variants.All, variants.SessionsOnly, []variants.Variant{
-		{Name: "pipeline", New: mutant{}.New}, {Name: "large ring", New: mutant{ring: 256}.New},
+		{Name: "pipeline", New: mutant{}.New}, {Name: "large ring", New: mutant{ring: 256, limit: 256}.New},
 		{Name: "lagging", New: mutant{lags: true, declares: true}.New},
 		{Name: "one writer", New: enginetest.Options{OneWriter: true}.New},
 		{Name: "no guards", New: func() core.Manager {
 			return struct{ core.Manager }{commitcache.With(commitcache.Options{Entries: 4})}
 		}},
 	})
+	ages := map[string]Ages{
+		"osic": {Writer: 1500}, "hekaton": {Writer: 1500, Commit: 2048}, "pipeline": {Commit: 2048},
+		"large ring": {Commit: 254}, "lagging": {Commit: 2048}, "one writer": {}, "no guards": {Writer: 1500, Abort: 1500},
+	}
 	for _, v := range all {
-		if got := check(t, v.New, 256, 1500); got != (Result{Workers: 256, Readers: 256, Age: 1500}) {
+		want, ok := ages[v.Name]
+		if !ok {
+			want = Ages{Writer: 1500, Abort: 1500, Pin: 1500}
+		}
+		if got := check(t, v.New, 256, 1500); got != (Result{Workers: 256, Readers: 256, Age: 1500, Ages: want}) {
 			t.Errorf("%s: %+v", v.Name, got)
 		}
 	}
@@ -148,7 +156,7 @@ func TestMutantsWithManyWorkers(t *testing.T) {
 
 func TestLagDoesNotHideAPassedReader(t *testing.T) {
 	got := check(t, mutant{maxAge: 5000, lags: true}.New, 2, 6000)
-	if !strings.HasPrefix(got.Violation, "after a reader was open for 5056 commits: the horizon 3 is above 2") {
+	if !strings.HasPrefix(got.Violation, "after a reader was open for 5056 commits: the horizon 6 is above 5") {
 		t.Errorf("%+v", got)
 	}
 }
@@ -181,7 +189,7 @@ func TestMutantsWithPlainCalls(t *testing.T) {
 func TestLimits(t *testing.T) {
 	const warning = "it has no room for 256 workers (the table is full)"
 	for m, want := range map[mutant]Result{
-		{table: 20, limit: 20}: {Workers: 20, Readers: 20, Age: 10},
+		{table: 20, limit: 20}: {Workers: 20, Readers: 20, Age: 10, Ages: Ages{Commit: 16}},
 		{table: 100, limit: 1}: {Workers: 64, Readers: 64, Age: 10, Warning: warning},
 	} {
 		if got := check(t, m.New, 256, 10); got != want {
@@ -197,7 +205,8 @@ func TestOldReaderEndsWhenTheHeapHasGrown(t *testing.T) {
 	readings := []int64{5 * mostGrowth, 0, mostGrowth, mostGrowth + 1}
 	heap := func() (n int64) { n, readings = readings[0], readings[1:]; return n }
 	cfg := Config{New: mutant{}.New, Budget: 24 * time.Hour, Patience: time.Hour, Heap: heap}
-	if p, found := perform(t.Context(), cfg, (*phase).oldReader); found.kind != nothing || p.age.Load() != 3*heapEvery {
+	p, found := perform(t.Context(), cfg, oldReader.run)
+	if found.kind != nothing || p.age.Load() != 3*heapEvery {
 		t.Errorf("%+v after %d commits", found, p.age.Load())
 	}
 }
@@ -255,7 +264,7 @@ func TestFailuresHaveTheEnginesValues(t *testing.T) {
 	}{
 		{mutant{maxAge: 100}, 2, calllog.KeepsOpenReader, func(f *calllog.Failure) bool { return f.Got == f.Other+1 }},
 		{mutant{lags: true}, 2, calllog.ReachesLatest, func(f *calllog.Failure) bool { return f.Got == f.Other-1 }},
-		{mutant{ahead: true}, 2, calllog.SeesOnlyCalled, func(f *calllog.Failure) bool { return f.Got == 2 && f.Other == 2 }},
+		{mutant{ahead: true}, 2, calllog.SeesOnlyCalled, func(f *calllog.Failure) bool { return f.Got == 5 && f.Other == 5 }},
 		{mutant{hasty: true}, 256, calllog.SeesReturned, func(f *calllog.Failure) bool { return f.Got < f.Other }},
 		{mutant{early: true}, 256, calllog.SeesOnlyApplied, func(f *calllog.Failure) bool { return f.Got >= f.Other }},
 		{mutant{listed: 16}, 256, calllog.ListsOpenReader, func(f *calllog.Failure) bool {
