@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	wrong "xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
 )
@@ -55,6 +56,12 @@ func (t *trial) open() core.Manager {
 func (t *trial) needOpen(n int) {
 	if n > t.maxOpen {
 		t.Skipf("room for more than %d open transactions", t.maxOpen)
+	}
+}
+
+func (t *trial) needVacuum() {
+	if wrong.Absent(t.m) {
+		t.Skipf("a vacuum")
 	}
 }
 

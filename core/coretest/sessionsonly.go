@@ -39,6 +39,7 @@ var sessionsOnlyLayers = []layer{{"SessionsOnly", []check{
 		newMarkTrial(t, t.m, many).play(0, 8*many)
 	}},
 	{"the horizon advances beside a younger guard", 0, func(t *trial) {
+		t.needVacuum()
 		m := newMarkTrial(t, t.m, 2)
 		m.transact(m.clients[0])
 		mark := m.rows.HighestMark()
@@ -49,6 +50,7 @@ var sessionsOnlyLayers = []layer{{"SessionsOnly", []check{
 		m.end()
 	}},
 	{"the horizon advances beside writers, aborts or readers alone", 0, func(t *trial) {
+		t.needVacuum()
 		if core.HorizonLags(t.m) { // the other checks cannot tell a lag from a call that holds the horizon for ever
 			newMarkTrial(t, t.m, 2).play(0, 100)
 		}

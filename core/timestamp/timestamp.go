@@ -37,12 +37,31 @@ type Engine interface {
 
 	// Discardable returns a timestamp that is not above that of any current or future reader. If no reader
 	// and no commit is running, it must have reached the latest commit, unless the horizon may lag.
+	//
+	// An engine without a vacuum may leave this method out; see [AdaptWithoutVacuum].
 	Discardable() uint64
 }
 
 // Adapt returns a manager whose sessions call e. Retain calls StartRead, Release calls EndRead, Commit calls
 // Commit, and Horizon calls Discardable. Begin and Rollback do not reach e.
 func Adapt(e Engine) core.SessionManager { return &manager{engine: e, Methods: optional.Of(e)} }
+
+// AdaptWithoutVacuum is [Adapt] for an engine without the method Discardable. A store on it keeps every version, and
+// never calls ListReaders.
+func AdaptWithoutVacuum(e transactor) core.SessionManager {
+	return &manager{engine: noVacuum{e}, Methods: optional.WithoutVacuum(e)}
+}
+
+// A transactor is an Engine without Discardable.
+type transactor interface {
+	StartRead() uint64
+	EndRead(uint64)
+	Commit(func(uint64))
+}
+
+type noVacuum struct{ transactor }
+
+func (noVacuum) Discardable() uint64 { return 0 }
 
 // firstXid is above every timestamp.
 const firstXid = 1 << 59

@@ -12,7 +12,7 @@ import (
 // If Begin takes the engine's snapshots, a guard is a transaction of the engine. A guard and a transaction of the
 // session may begin and end in any order, so each has its own. See SharesTransactions for the exception.
 type session[Txn, Snapshot any] struct {
-	engine    Engine[Txn, Snapshot]
+	engine    transactor[Txn, Snapshot]
 	snapshots snapshotter[Snapshot] // or nil
 
 	txn Txn

@@ -43,12 +43,38 @@ type Engine[Txn, Snapshot any] interface {
 	// Horizon returns the bound for the vacuum. Every xid below it has ended. Every open or future snapshot sees those
 	// that have committed. If no transaction and no snapshot is open, it must be above every committed xid, unless the
 	// horizon may lag. The lowest xmin of all snapshots and transactions, or else the next xid, is such a bound.
+	//
+	// An engine without a vacuum may leave this method out; see [AdaptWithoutVacuum].
 	Horizon() uint64
 }
 
 // Adapt returns a manager whose sessions call e. It panics if the snapshots of e fit neither form of [Engine].
 func Adapt[Txn, Snapshot any](e Engine[Txn, Snapshot]) core.SessionManager {
-	m := &manager[Txn, Snapshot]{engine: e, Methods: optional.Of(e)}
+	return adapt(e, e, optional.Of(e))
+}
+
+// AdaptWithoutVacuum is [Adapt] for an engine without the method Horizon. A store on it keeps every version, and never
+// calls ForgetAborted.
+func AdaptWithoutVacuum[Txn, Snapshot any](e transactor[Txn, Snapshot]) core.SessionManager {
+	return adapt(e, noVacuum{}, optional.WithoutVacuum(e))
+}
+
+// A transactor is an Engine without Horizon.
+type transactor[Txn, Snapshot any] interface {
+	Begin() (Txn, uint64)
+	Commit(Txn)
+	Abort(Txn)
+	Sees(Snapshot, uint64) bool
+}
+
+type bounder = interface{ Horizon() uint64 }
+
+type noVacuum struct{}
+
+func (noVacuum) Horizon() uint64 { return 0 }
+
+func adapt[Txn, Snapshot any](e transactor[Txn, Snapshot], b bounder, methods optional.Methods) core.SessionManager {
+	m := &manager[Txn, Snapshot]{engine: e, bounder: b, Methods: methods}
 	m.snapshots, _ = e.(snapshotter[Snapshot])
 	m.forgetter, _ = e.(forgetter)
 	if _, same := any(new(Snapshot)).(*Txn); m.snapshots == nil && !same {
@@ -66,7 +92,8 @@ type forgetter interface{ ForgetAborted(below uint64) }
 
 type manager[Txn, Snapshot any] struct {
 	optional.Methods
-	engine    Engine[Txn, Snapshot]
+	engine    transactor[Txn, Snapshot]
+	bounder   bounder
 	snapshots snapshotter[Snapshot] // nil if Begin takes them
 	forgetter forgetter             // or nil
 
@@ -94,10 +121,10 @@ func (m *manager[Txn, Snapshot]) Horizon() core.Xid {
 // needs the time in between to remove their rows. So the checks notice an engine that forgets in Horizon itself.
 func (m *manager[Txn, Snapshot]) Vacuum() (forgotten, horizon uint64) {
 	if m.forgetter == nil {
-		return 0, m.engine.Horizon()
+		return 0, m.bounder.Horizon()
 	}
 	forgotten = m.forget()
-	horizon = m.engine.Horizon()
+	horizon = m.bounder.Horizon()
 	m.vacuum.Lock()
 	defer m.vacuum.Unlock()
 	m.passed = max(m.passed, horizon)
@@ -121,7 +148,7 @@ func (m *manager[Txn, Snapshot]) Hides(x core.Xid) bool {
 
 // AdaptedXids lets xbench examine what a package's New has returned.
 func (m *manager[Txn, Snapshot]) AdaptedXids() (e interface{ Horizon() uint64 }, snapshotInBegin, keepsAborts bool) {
-	return m.engine, m.snapshots == nil, m.forgetter != nil
+	return m.bounder, m.snapshots == nil, m.forgetter != nil
 }
 
 // MaxOpen halves a limit of the engine if each session may need one transaction to read, and another to write.

@@ -15,6 +15,8 @@ import (
 	"xidlab/harness/mvcc"
 	"xidlab/harness/workload"
 	"xidlab/internal/test/enginetest"
+	"xidlab/internal/test/mutationtest"
+	"xidlab/internal/test/testsize"
 )
 
 func TestConformance(t *testing.T) {
@@ -128,8 +130,54 @@ func TestAbortsAreForgottenOneHorizonLater(t *testing.T) {
 	d.want(t, "H F3 H H H F5 H F6 H")
 }
 
+func TestExactBounds(t *testing.T) {
+	const most = uint64(core.MaxXid)
+	for _, xid := range []uint64{1, most} { // TestMisfitsPanicWithTheRemedy has their neighbours
+		if got, err := core.Open((&diary{latest: xid - 1}).manager()).Begin(); uint64(got) != xid || err != nil {
+			t.Errorf("the xid %d became %d, %v", xid, got, err)
+		}
+	}
+	for horizon, want := range map[uint64]uint64{0: 0, most: most, most + 1: most + 1, most + 2: most + 1} {
+		if got := (&diary{horizon: horizon}).manager().Design.Horizon(); uint64(got) != want {
+			t.Errorf("the horizon %d became %d", horizon, got)
+		}
+	}
+	for _, sees := range []bool{false, true} {
+		snap, _ := xids.Adapt(&constant{sees: sees}).Open(nil).Retain()
+		if snap.Includes(1) != sees || snap.Includes(core.MaxXid) != sees || snap.Bound() != core.MaxXid+1 {
+			t.Errorf("a snapshot with the bound %d does not ask the engine about the first and the last xid", snap.Bound())
+		}
+	}
+	m := (&diary{horizon: 5}).manager().Design
+	hides := m.(interface{ Hides(core.Xid) bool }).Hides
+	if m.Horizon(); !hides(1) {
+		t.Error("an abort may be forgotten before ForgetAborted was called")
+	}
+	if m.Horizon(); hides(4) || !hides(5) {
+		t.Errorf("after ForgetAborted(5), xid 4 must be hidden: %v, and xid 5: %v", hides(4), hides(5))
+	}
+}
+
+// A constant engine gives one answer for every xid.
+type constant struct {
+	diary
+	sees bool
+}
+
+func (c *constant) Sees(_, _ uint64) bool { return c.sees }
+
+func TestWithoutVacuum(t *testing.T) {
+	d := &diary{horizon: 9, limit: 8}
+	m := core.SessionsOnly{Design: xids.AdaptWithoutVacuum(d)}
+	transact(core.Open(m))
+	if m.Design.Horizon() > 1 || m.Design.Horizon() > 1 || m.MaxOpen() != 4 || m.Close() != nil {
+		t.Errorf("the horizon is %d, and the limit %d", m.Design.Horizon(), m.MaxOpen())
+	}
+	d.want(t, "B1 B2 C1 C2 X")
+}
+
 func TestOptionalMethods(t *testing.T) {
-	for limit, want := range map[int]int{0: 0, 1: 1, 9: 4} {
+	for limit, want := range map[int]int{0: 0, 1: 1, 2: 1, 8: 4, 9: 4} {
 		d := &diary{limit: limit}
 		m := d.manager()
 		if m.MaxOpen() != want || !m.HorizonLags() || m.Close() != nil {
@@ -208,4 +256,9 @@ func TestAdapterAllocatesNothing(t *testing.T) {
 	if n := testing.AllocsPerRun(1000, func() { transact(s); m.Horizon() }); n > 1 { // the engine copies its xids
 		t.Errorf("%v allocations for each transaction", n)
 	}
+}
+
+func TestMutantsOfBounds(t *testing.T) {
+	testsize.Compiles(t)
+	mutationtest.Mutate(t, ".", "bounds.mutants").Kill(t, "TestExactBounds|TestMisfitsPanicWithTheRemedy|TestOptionalMethods")
 }

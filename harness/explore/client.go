@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 	"xidlab/internal/sched"
 )
 
@@ -35,6 +36,7 @@ type client struct {
 	concluding bool // its end has begun
 	briefLag   bool // see lagsBriefly
 	ignoresLag bool // see lagIgnored
+	noVacuum   bool
 	checksLag  bool // a check of the lag is running, or has failed
 	idles      bool // the manager has only sessions, and the threads leave nothing open
 	unclosable bool // Close has blocked or panicked once
@@ -70,6 +72,7 @@ func newClient(s *script, open func() core.Manager) *client {
 		setupNext: make([]core.Xid, len(s.setup)), endNext: make([]core.Xid, len(s.end)),
 	}
 	_, c.ignoresLag = m.(lagIgnored)
+	c.noVacuum = horizon.Absent(m)
 	c.briefLag = c.sessionsOnly && c.lags && lagsBriefly(m)
 	c.idles = c.sessionsOnly && !c.ignoresLag && s.idleAfterThreads()
 	first := 0

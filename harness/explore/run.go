@@ -86,7 +86,7 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 	}
 	e := newExplorer(s, open)
 	found := e.search(ctx, cfg)
-	r.Stats, r.Histories, r.SkipsCatchUp = e.stats, e.histories, e.c.lags && !e.c.briefLag
+	r.Stats, r.Histories, r.SkipsCatchUp = e.stats, e.histories, e.c.lags && !e.c.briefLag && !e.c.noVacuum
 	if found != nil && e.c.checksLag {
 		again := newExplorer(s, ignoringLag(open))
 		cfg.MaxExecutions = min(cmp.Or(cfg.MaxExecutions, executionsAfterLag), executionsAfterLag)

@@ -25,7 +25,7 @@ func NeedOpen(m core.Manager, n int) error {
 	return nil
 }
 
-var lacking = regexp.MustCompile(`core\.\w+|room for more than \d+ open transactions`)
+var lacking = regexp.MustCompile(`core\.\w+|room for more than \d+ open transactions|a vacuum`)
 
 // Lacks returns what a manager lacks according to an error that wraps [ErrUnsupported].
 func Lacks(err error) string {

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"math/rand/v2"
 
 	"xidlab/core"
@@ -98,7 +99,7 @@ func sessionHorizon() *Mix {
 		summary:  "a horizon query after each transaction of a session: Begin, Commit, OldestRequired or Horizon",
 		unit:     "transaction",
 		sessions: true,
-		prepare:  func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
+		prepare:  func(r *mixRun, _ *rand.Rand) error { return cmp.Or(r.needRetainer(), needVacuum(r.m)) },
 		equip:    openSession,
 		step: func(w *mixWorker, c *calls, _ *Sampler) int {
 			for range horizonBatch {

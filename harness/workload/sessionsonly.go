@@ -14,6 +14,15 @@ func NeedPlainCalls(m core.Manager) error {
 	return nil
 }
 
+// needVacuum keeps a workload from timing the constant horizon of an engine that has none.
+func needVacuum(m core.Manager) error {
+	only, _ := core.AsSessionsOnly(unwrapped(m))
+	if engine, ok := only.Design.(interface{ LacksVacuum() bool }); ok && engine.LacksVacuum() {
+		return fmt.Errorf("a vacuum: %w", ErrUnsupported)
+	}
+	return nil
+}
+
 // horizonOnly is the Retainer of a mix on a [core.SessionManager]. Such a mix calls no other method of it.
 type horizonOnly struct {
 	core.Retainer

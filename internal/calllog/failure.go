@@ -113,7 +113,8 @@ func (f *Failure) Hint() string {
 		return xidWords[f.Promise].hint
 	}
 	if f.Promise == ReachesLatest || f.Promise == Advances {
-		return "Look for a reader that is still counted, a commit that was not published, or a stale cache."
+		return "Look for a reader that is still counted, a commit that was not published, or a stale cache. " +
+			"If the engine has no vacuum, delete Discardable."
 	}
 	return ""
 }

@@ -17,6 +17,7 @@ import (
 	"sync"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 	"xidlab/internal/stack"
 )
 
@@ -191,6 +192,7 @@ func (l *Log) GuardCSNs() (csns []uint64, from uint64) {
 func (l *Log) logged() *Engine               { return Of(l.inner) }
 func (l *Log) Hides(aborted core.Xid) bool   { return l.xids != nil && l.xids.Hides(aborted) }
 func (l *Log) HorizonLags() bool             { return l.inner.HorizonLags() }
+func (l *Log) LacksVacuum() bool             { return horizon.Absent(l.inner) }
 func (l *Log) MaxOpen() int                  { return l.inner.MaxOpen() }
 func (l *Log) Close() error                  { return l.inner.Close() }
 func (l *Log) Lists(core.GuardLister) bool   { return core.GuardListerOf(l.inner) != nil }

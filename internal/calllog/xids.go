@@ -169,7 +169,8 @@ var xidWords = map[Promise]struct{ sentence, hint string }{
 	ReachesLatest: {"Horizon() returned %s, but xid %[2]d has committed and nothing is open. Old rows would be kept.",
 		"If nothing is open, return the next xid. Or look for a snapshot or an abort that is still counted."},
 	Advances: {"Horizon() returned %s, although xid %d committed %[4]s earlier and nothing was open then.",
-		"Old rows would be kept. Look for a snapshot or an abort that is still counted, or a stale cache."},
+		"Old rows would be kept. Look for a snapshot or an abort that is still counted, or a stale cache. " +
+			"If the engine has no vacuum, delete Horizon."},
 	NewXid:          {sentence: "Begin() returned xid %[2]d twice. Two transactions would share their rows."},
 	SeesOnlyApplied: {sentence: "A snapshot gives two answers for xid %[2]d. Its rows change."},
 	SeesOnlyCalled:  {sentence: "A snapshot sees xid %[2]d, whose Commit was not called before it was taken."},

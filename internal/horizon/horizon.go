@@ -1,6 +1,6 @@
 // Package horizon words the checkers' messages about a wrong horizon, so that all of them tell
 // data loss from a lag. None calls a result safe, because a horizon that is too low can be the
-// first symptom of a bug that loses data.
+// first symptom of a bug that loses data. It also tells them whether an engine has a horizon at all.
 package horizon
 
 import "xidlab/core"
@@ -16,6 +16,13 @@ const (
 	Backwards = "too low: below an earlier result although no older xid was pinned"
 	WrongFlag = "the boolean must say whether it is below PeekNext"
 )
+
+// Absent reports whether m adapts an engine without a vacuum, whose horizon never moves.
+func Absent(m core.Manager) bool {
+	only, _ := core.AsSessionsOnly(m)
+	engine, ok := only.Design.(interface{ LacksVacuum() bool })
+	return ok && engine.LacksVacuum()
+}
 
 // Fault says what is wrong with a result that the contract does not allow. flagged is whether its
 // boolean was right, and mayLag whether it need not have been exact.

@@ -24,6 +24,7 @@ type Design struct {
 
 	SessionsOnly bool   // its New returns a core.SessionManager, or an engine for an adapter; set by Verify
 	adapter      string // the import path of that adapter, or ""
+	noVacuum     bool   // the engine lacks Horizon or Discardable
 
 	result, resultImports string // of an xids.Engine; see xidsResult
 
@@ -103,6 +104,10 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 		if manager = adapter[0].Types.Scope().Lookup("Engine"); d.adapter == xidsPackage {
 			manager = xidsInterface(constructor.Type(), manager)
 		}
+		vacuum := map[string]string{xidsPackage: "Horizon", timestampPackage: "Discardable"}[d.adapter]
+		if !resultHas(constructor.Type(), vacuum) && adapter[0].Types.Scope().Lookup("AdaptWithoutVacuum") != nil {
+			d.noVacuum, manager = true, without(manager, vacuum)
+		}
 	}
 	d.SessionsOnly = manager.Name() != "Manager"
 	if err := checkNew(constructor, manager); err != nil {
@@ -111,6 +116,19 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 	}
 	d.Source, err = m.sourceHash(ctx, *d)
 	return err
+}
+
+// without returns a named interface less one method.
+func without(named types.Object, method string) types.Object {
+	var rest []*types.Func
+	for f := range named.Type().Underlying().(*types.Interface).Methods() {
+		if f.Name() != method {
+			rest = append(rest, f)
+		}
+	}
+	name := types.NewTypeName(named.Pos(), named.Pkg(), named.Name(), nil)
+	types.NewNamed(name, types.NewInterfaceType(rest, nil).Complete(), nil)
+	return name
 }
 
 // meantInterface returns core.SessionManager if the result of the constructor has the method Open

@@ -156,6 +156,12 @@ func (d Design) opened(name, core string) string {
 // conversion returns the interface of New's result m, and the expression that makes m a manager.
 func (d Design) conversion(core string) (from, manager string) {
 	switch {
+	case d.adapter == xidsPackage && d.noVacuum:
+		return "interface{ Begin() (xbenchTxn, uint64); Commit(xbenchTxn); Abort(xbenchTxn); " +
+			"Sees(xbenchSnapshot, uint64) bool }", core + ".SessionsOnly{Design: xbenchXids.AdaptWithoutVacuum(m)}"
+	case d.noVacuum:
+		return "interface{ StartRead() uint64; EndRead(uint64); Commit(func(uint64)) }",
+			core + ".SessionsOnly{Design: xbenchTimestamp.AdaptWithoutVacuum(m)}"
 	case d.adapter == xidsPackage:
 		return "xbenchXids.Engine[xbenchTxn, xbenchSnapshot]", core + ".SessionsOnly{Design: xbenchXids.Adapt(m)}"
 	case d.adapter == timestampPackage:

@@ -22,6 +22,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
 )
 
@@ -69,6 +70,7 @@ type run struct {
 	retainer    core.Retainer       // or nil
 	sessions    core.SessionManager // or nil, unless m is a core.SessionsOnly
 	turn        *sync.Mutex         // of the transactions; nil unless m allows only one
+	noVacuum    bool                // its horizon never moves, which is no stall
 	workers     []worker
 	baseHeap    int64 // before the manager existed
 	initialHeap int64 // of the manager after its warm-up
@@ -158,6 +160,9 @@ func (r *run) measure(e *result.Endurance) {
 	if _, ok := r.m.(core.Pruner); !ok && r.sessions == nil {
 		e.Lacks = append(e.Lacks, "core.Pruner")
 	}
+	if r.noVacuum = horizon.Absent(r.m); r.noVacuum {
+		e.Lacks = append(e.Lacks, "a vacuum")
+	}
 	if core.MaxOpen(r.m) == 1 {
 		r.turn = new(sync.Mutex)
 	}
@@ -183,7 +188,7 @@ func (r *run) measure(e *result.Endurance) {
 	}
 	r.summarize(e, elapsed)
 	r.judge(e, finalHeap, further)
-	e.Stalls = e.Stalls || !r.passes(horizon)
+	e.Stalls = e.Stalls || !r.noVacuum && !r.passes(horizon)
 }
 
 // passes reports whether the horizon advances beyond x within a second, under one goroutine. No

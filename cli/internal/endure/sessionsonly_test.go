@@ -1,10 +1,13 @@
 package endure
 
 import (
+	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 
 	"xidlab/core"
+	"xidlab/core/timestamp"
 	"xidlab/variants"
 )
 
@@ -51,5 +54,32 @@ func TestSessionsOnly(t *testing.T) {
 				t.Errorf("%s: the lag is %d transactions (stall: %v)", v.Name, lag, stalls)
 			}
 		}
+	}
+}
+
+// A clock is an engine with commit timestamps and no vacuum.
+type clock struct {
+	mu     sync.Mutex
+	latest atomic.Uint64
+	model  *model
+}
+
+func (c *clock) StartRead() uint64 { return c.latest.Load() }
+func (c *clock) EndRead(uint64)    {}
+
+func (c *clock) Commit(apply func(uint64)) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.model.begun.Add(1)
+	apply(c.latest.Load() + 1)
+	c.latest.Add(1)
+}
+
+func TestNoVacuumIsNoStall(t *testing.T) {
+	m := new(model)
+	cfg := m.config()
+	cfg.New = func() core.Manager { return core.SessionsOnly{Design: timestamp.AdaptWithoutVacuum(&clock{model: m})} }
+	if e := mustRun(t, cfg); e.Violation != "" || e.Stalls || e.Short || !slices.Equal(e.Lacks, []string{"a vacuum"}) {
+		t.Errorf("%+v", e)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"xidlab/core"
 	"xidlab/harness/result"
 )
 
@@ -67,6 +68,9 @@ func (r *run) summarize(e *result.Endurance, elapsed time.Duration) {
 // A finding that this or a lowered cap may explain leaves the run undecided.
 func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
 	m, limit := &r.monitor, time.Duration(float64(r.StallLimit)/(1-r.lost))
+	if r.noVacuum {
+		m.longest, m.behind, m.early = 0, 0, core.None
+	}
 	e.PeakHeap = max(r.initialHeap, finalHeap, e.RestingHeap)
 	firstHalf := []float64{0}
 	for i, p := range m.peaks {

@@ -3,6 +3,7 @@ package optional
 
 import (
 	"io"
+	"reflect"
 
 	"xidlab/core"
 )
@@ -12,7 +13,23 @@ type Methods struct {
 	lagger  core.Lagger
 	limiter core.Limiter
 	close   func() error
+
+	unvacuumed reflect.Value // the engine, if it has no vacuum
 }
+
+// WithoutVacuum is Of for an engine whose horizon never moves. That horizon counts as lagging, so no check expects
+// an exact one.
+func WithoutVacuum[Engine comparable](e Engine) Methods {
+	m := Of(e)
+	m.unvacuumed = reflect.ValueOf(e)
+	return m
+}
+
+// LacksVacuum tells the checks that the horizon need not advance.
+func (m *Methods) LacksVacuum() bool { return m.unvacuumed.IsValid() }
+
+// Unvacuumed lets xbench examine what a package's New has returned, if LacksVacuum holds.
+func (m *Methods) Unvacuumed() reflect.Value { return m.unvacuumed }
 
 // Of finds the methods of an engine.
 func Of[Engine comparable](e Engine) (m Methods) {
@@ -27,7 +44,9 @@ func Of[Engine comparable](e Engine) (m Methods) {
 	return m
 }
 
-func (m *Methods) HorizonLags() bool { return m.lagger != nil && m.lagger.HorizonLags() }
+func (m *Methods) HorizonLags() bool {
+	return m.LacksVacuum() || m.lagger != nil && m.lagger.HorizonLags()
+}
 
 func (m *Methods) MaxOpen() int {
 	if m.limiter == nil {

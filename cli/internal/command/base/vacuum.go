@@ -6,17 +6,24 @@ import (
 	"xidlab/core"
 	"xidlab/internal/calllog"
 	"xidlab/internal/format"
+	"xidlab/internal/horizon"
 )
 
 // VacuumGaps says what no check can show about the vacuum of a manager like m, and what to add.
-func VacuumGaps(m core.Manager) []string {
+func VacuumGaps(m core.Manager) (gaps []string) {
 	_, only := core.AsSessionsOnly(m)
 	if _, guards := m.(core.Retainer); !guards && !only {
 		return []string{format.NoVacuumCheck}
-	} else if e := calllog.Of(m); e.HasXids() && !e.KeepsAborts {
-		return []string{"that aborted xids stay invisible (add ForgetAborted if their rows stay in place)"}
 	}
-	return nil
+	e := calllog.Of(m)
+	if horizon.Absent(m) {
+		method := map[bool]string{true: "Horizon", false: "Discardable"}[e.HasXids()]
+		gaps = append(gaps, "any vacuum (add "+method+" if it has one)")
+	}
+	if e.HasXids() && !e.KeepsAborts {
+		gaps = append(gaps, "that aborted xids stay invisible (add ForgetAborted if their rows stay in place)")
+	}
+	return gaps
 }
 
 // NoImport is the failure of a manager for which [RefusesImports] holds.

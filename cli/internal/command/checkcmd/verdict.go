@@ -15,6 +15,7 @@ import (
 	"xidlab/harness/stress"
 	"xidlab/internal/calllog"
 	"xidlab/internal/format"
+	"xidlab/internal/horizon"
 	"xidlab/variants"
 )
 
@@ -29,7 +30,7 @@ func unchecked(m core.Manager) (gaps []string) {
 	if BypassesSessions(m) {
 		gaps = append(gaps, "the sessions of its Open (they name a manager of another type)")
 	}
-	if core.HorizonLags(m) {
+	if core.HorizonLags(m) && !horizon.Absent(m) {
 		gaps = append(gaps, "an exact horizon")
 	}
 	if l, ok := m.(core.Limiter); ok && l.MaxOpen() > 0 {

@@ -9,6 +9,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/oltp"
 	"xidlab/variants"
@@ -28,6 +29,10 @@ func (p *runPlan) considerUsers(inv *base.Invocation) (err error) {
 		if slices.ContainsFunc(loads, holdsReader) && !listsGuards(v) {
 			p.notes = append(p.notes, format.Line(v.Name)+" does not list its guards, so a long reader keeps every "+
 				"version: see go doc xidlab/core.GuardLister, or ListReaders in xidlab/core/timestamp.Engine")
+		}
+		if lifecycle.Ask(v.New, horizon.Absent) {
+			p.caveats = append(p.caveats, v.Name+" has no vacuum, so none was checked, and its store grows with every "+
+				"write. Its figure is that of a young store: it pays for new memory, but not for removing old versions.")
 		}
 		if base.OneWriter(v) {
 			p.caveats = append(p.caveats, v.Name+" allows one writer, so its writers queue at a mutex.")
