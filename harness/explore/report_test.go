@@ -264,3 +264,39 @@ func TestReportFitsOneScreen(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryPauseHasItsLine(t *testing.T) {
+	const long = "the_transaction_and_snapshot_manager_of_an_engine_with_long_names.go"
+	for _, c := range []struct {
+		threads  string // of the steps
+		file     string
+		line     func(step int) int
+		returned bool // the call of A
+		want     string
+	}{
+		{"AABB", "a.go", nil, true, ""},
+		{"BBAA", "a.go", nil, false, ""},
+		{"ABA", long, nil, true, "switch A pauses in Commit(x) between " + long + ":1 and " + long + ":3, for B"},
+		{"AAB", "a.go", nil, false, "switch A pauses in Commit(x) after a.go:2, for B"},
+		{"ABA", "a.go", func(int) int { return 7 }, true, "switch A pauses in Commit(x) after a.go:7, for B"},
+		{"ABA", "", nil, true, "switch A pauses in Commit(x), for B"},
+		{"ABABA", "", nil, true, "switch A pauses in Commit(x), for B switch B pauses in s=Snapshot, for A " +
+			"switch A pauses in Commit(x), for B"},
+		{"ABABAB", "", nil, true, "switch A pauses in Commit(x), for B switch B pauses in s=Snapshot, for A " +
+			"switch A pauses in Commit(x), for B switch and 1 later pause"},
+	} {
+		r := lateDraw()
+		r.Events, r.Ops[0].Returned = nil, c.returned
+		for i, name := range c.threads {
+			e := sched.Event{Thread: int(name - 'A'), Op: int(name - 'A'), File: c.file, Line: i + 1}
+			if c.line != nil {
+				e.Line = c.line(i)
+			}
+			r.Events = append(r.Events, e)
+		}
+		text := strings.Join(r.pauses(), "\n")
+		if checkWidth(t, text); strings.Join(strings.Fields(text), " ") != c.want {
+			t.Errorf("%s: got\n%s\nwant %s", c.threads, text, c.want)
+		}
+	}
+}

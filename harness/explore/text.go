@@ -15,6 +15,8 @@ const (
 	textHeight = 44
 
 	failureLines, witnessLines, programLines, sequenceLines = 3, 12, 2, 3
+
+	leastStepLines = 4 // only very long names in the other lines leave less room
 )
 
 // WriteText writes the report for a terminal of 100 columns, in at most 44 lines: what failed, why,
@@ -61,7 +63,7 @@ func (r *Report) WriteText(w io.Writer) error {
 	if r.Replay != "" {
 		tail = append(tail, "replay    "+r.Replay) // a command may not be wrapped
 	}
-	steps := r.stepTable(textHeight - len(head) - len(tail) - 2)
+	steps := r.stepTable(max(textHeight-len(head)-len(tail)-2, leastStepLines))
 	if len(steps) > 0 {
 		steps = slices.Concat([]string{""}, steps, []string{""})
 	}
@@ -108,26 +110,38 @@ func listOps(label string, ops []ReportOp) []string {
 // pauses says where a call was when other threads ran. In a minimal schedule the bug needs each of these.
 func (r *Report) pauses() (lines []string) {
 	const most = 3
-	last := map[int]int{} // the event of each operation
+	n := 0
 	for i := range r.Events {
-		e := &r.Events[i]
-		if before, ok := last[e.Op]; ok && e.Op >= 0 && before < i-1 {
-			var others []string
-			for _, other := range r.Events[before+1 : i] {
-				if other.Thread != e.Thread { // a thread's buffered stores are steps of their own
-					others = append(others, threadName(other.Thread))
-				}
+		e, rest := &r.Events[i], r.Events[i+1:]
+		if e.Op < 0 {
+			continue
+		}
+		_, _, place := describe(e)
+		where := " after " + place
+		if next := slices.IndexFunc(rest, func(later Event) bool { return later.Op == e.Op }); next >= 0 {
+			if from, to := gap(e, &rest[next]); from != "" && to != "" && from != to {
+				where = " between " + from + " and " + to
 			}
-			slices.Sort(others)
-			if from, to := gap(&r.Events[before], e); others != nil && from != "" && to != "" && from != to {
-				text := fmt.Sprintf("%s pauses in %s between %s and %s, for %s", threadName(e.Thread), r.Ops[e.Op].Text, from, to, format.List(slices.Compact(others), "and"))
-				lines = append(lines, paragraph("switch    ", text, 1)...)
+			rest = rest[:next]
+		} else if r.Ops[e.Op].Returned {
+			continue
+		}
+		var others []string
+		for _, other := range rest {
+			if other.Thread != e.Thread { // a thread's buffered stores are steps of their own
+				others = append(others, threadName(other.Thread))
 			}
 		}
-		last[e.Op] = i
+		if slices.Sort(others); others != nil {
+			if n++; n <= most {
+				text := fmt.Sprintf("%s pauses in %s%s, for %s", threadName(e.Thread), r.Ops[e.Op].Text,
+					strings.TrimSuffix(where, " after "), format.List(slices.Compact(others), "and"))
+				lines = append(lines, paragraph("switch    ", text, len(text))...)
+			}
+		}
 	}
-	if len(lines) > most {
-		return nil
+	if n > most {
+		lines = append(lines, "switch    and "+format.Plural(n-most, "later pause"))
 	}
 	return lines
 }
