@@ -50,6 +50,10 @@ type Search struct {
 	Violation *Interleaving `json:"violation,omitempty"`  // the minimized counterexample, if State is Wrong
 	Error     string        `json:"error,omitempty"`      // why the search's process failed
 	NoVerdict string        `json:"no_verdict,omitempty"` // why the search, or a part of it, reached no verdict
+
+	// Told is set for the shortest violation of each subject and kind. It has the failure as xbench explore prints it,
+	// which for an engine behind an adapter is in the engine's own calls.
+	Told string `json:"told,omitempty"`
 }
 
 // A Wait is the result of the progress check for one operation of a manager: how the operation behaves

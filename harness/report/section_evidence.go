@@ -65,12 +65,25 @@ func (m *model) explored(s *Section, f *evidence.File) {
 		t.Command = again(f)
 		s.add(t)
 	}
-	for _, x := range e.Searches {
-		if why := searchViolation(x); why != "" {
-			s.note("**Violation** by " + code(x.Subject) + " in " + literal(why) + ".")
-		}
-	}
+	noteViolations(s, e.Searches)
 	m.waits(s, f)
+}
+
+// noteViolations tells one violation of each subject and kind, because one bug often fails a hundred programs.
+func noteViolations(s *Section, searches []evidence.Search) {
+	kindOf := func(x evidence.Search) [2]string {
+		return [2]string{x.Subject, cmp.Or(x.Violation, new(evidence.Interleaving)).Kind}
+	}
+	wrong := slices.DeleteFunc(toldFirst(searches), func(x evidence.Search) bool { return x.State != evidence.Wrong })
+	for len(wrong) > 0 {
+		x, before := wrong[0], len(wrong)
+		wrong = slices.DeleteFunc(wrong, func(other evidence.Search) bool { return kindOf(other) == kindOf(x) })
+		text := "**Violation** by " + code(x.Subject) + " in " + literal(searchViolation(x)) + "."
+		if n := before - len(wrong); n > 1 {
+			text += Text(fmt.Sprintf(" In all, %d programs have a failure of this kind.", n))
+		}
+		s.note(text)
+	}
 }
 
 // waits is what waits for a thread that stands still, by variant and operation.

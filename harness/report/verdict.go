@@ -47,7 +47,7 @@ func verdicts(f *evidence.File) map[string]Cell {
 	case evidence.KindExplore:
 		type tally struct{ searched, exhausted, skipped, undecided int }
 		tallies := map[string]tally{}
-		for _, x := range f.Explore.Searches {
+		for _, x := range toldFirst(f.Explore.Searches) {
 			t := tallies[x.Subject]
 			switch {
 			case x.State == evidence.Complete:
@@ -139,12 +139,19 @@ func adds(f File, newer []File) (added bool) {
 	return added
 }
 
+// toldFirst moves the violations that xbench explore has chosen to print to the front.
+func toldFirst(all []evidence.Search) []evidence.Search {
+	return slices.SortedStableFunc(slices.Values(all), func(a, b evidence.Search) int {
+		return min(len(b.Told), 1) - min(len(a.Told), 1)
+	})
+}
+
 func searchViolation(x evidence.Search) string {
 	if x.State != evidence.Wrong {
 		return ""
 	}
 	if x.Violation != nil {
-		return cmp.Or(x.Program, x.Text) + ": " + x.Violation.Failure
+		return cmp.Or(x.Program, x.Text) + ": " + strings.TrimSuffix(cmp.Or(x.Told, x.Violation.Failure), ".")
 	}
 	return cmp.Or(x.Program, x.Text) + ": " + x.Error
 }

@@ -77,3 +77,24 @@ func TestFolderOfMachines(t *testing.T) {
 		t.Errorf("%d files: %v", len(files), err)
 	}
 }
+
+func TestAViolationIsToldOnceForEachKind(t *testing.T) {
+	f := evidenceOf(evidence.KindExplore)
+	for i, kind := range []string{"wrong", "wrong", "wrong", "deadlock"} {
+		x := evidence.Search{Program: "q" + string(rune('0'+i)), Text: "Begin", Subject: "epoch", State: evidence.Wrong,
+			Executions: 1, Violation: &evidence.Interleaving{Kind: kind, Failure: "the adapter says " + kind}}
+		if i == 1 {
+			x.Told = "Horizon() returned 2."
+		}
+		f.Explore.Searches = append(f.Explore.Searches, x)
+	}
+	_, text := checked(t, File{Evidence: f})
+	for part, want := range map[string]int{
+		"**Violation**": 2, "violation: q1: Horizon": 1, "returned 2. In all, 3 programs have": 1,
+		"the adapter says wrong": 0, "the adapter says deadlock.\n": 1,
+	} {
+		if got := strings.Count(text, part); got != want {
+			t.Errorf("%q occurs %d times, want %d:\n%s", part, got, want, text)
+		}
+	}
+}

@@ -85,10 +85,13 @@ func Failed(r *result.Run) []string {
 	return failed
 }
 
-// Excluding returns a copy of r with these variants as its [result.RunFacts.Excluded].
+// Excluding returns a copy of r with these variants as its [result.RunFacts.Excluded], except for those whose
+// violation r itself has found.
 func Excluding(r *result.Run, variants []string) *result.Run {
-	marked, facts := *r, r.About()
-	marked.Facts, facts.Excluded = &facts, variants
+	marked, facts, own := *r, r.About(), Violations(r)
+	marked.Facts, facts.Excluded = &facts, Only(variants, func(variant string) bool {
+		return !slices.ContainsFunc(own, func(v Violation) bool { return v.Variant == variant })
+	})
 	return &marked
 }
 

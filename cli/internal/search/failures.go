@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/explore"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"
@@ -28,17 +29,18 @@ type Failures struct {
 
 // A failure is what one job has found.
 type failure struct {
-	search string // the job's name
-	kind   string
-	text   string          // if there is no report
-	report *explore.Report // or nil
-	page   string          // its HTML file, or ""
-	cut    bool            // it is not minimal
+	search  string // the job's name
+	program string // its name
+	kind    string
+	text    string          // if there is no report
+	report  *explore.Report // or nil
+	page    string          // its HTML file, or ""
+	cut     bool            // it is not minimal
 }
 
 // Add takes the outcome of a job, whether it has failed or not. Of the parts of one search it keeps the shortest failure.
 func (fs *Failures) Add(j *Job, o *Outcome) {
-	f := failure{search: j.String(), kind: "failure without a schedule", text: o.Error}
+	f := failure{search: j.String(), program: j.Program.Name, kind: "failure without a schedule", text: o.Error}
 	if v := o.Violation; v != nil {
 		f.kind, f.report, f.cut = v.Kind, v.Report, v.Cut
 	} else if o.Error == "" {
@@ -95,21 +97,36 @@ func Shown(r *explore.Report) *explore.Report {
 	return &shown
 }
 
+// byKind returns the shortest failure of each kind in order, and the number of failures of each.
+func (fs *Failures) byKind(subject string) (shortest []failure, counts map[string]int) {
+	counts = map[string]int{}
+	for _, f := range slices.SortedStableFunc(slices.Values(fs.of[subject]), byRank) {
+		if counts[f.kind]++; counts[f.kind] == 1 {
+			shortest = append(shortest, f)
+		}
+	}
+	return shortest, counts
+}
+
+// Tell sets [evidence.Search.Told].
+func (fs *Failures) Tell(e *evidence.Explore) {
+	for _, subject := range fs.Subjects {
+		shortest, _ := fs.byKind(subject)
+		for _, f := range shortest {
+			if s := e.Find(f.program, subject); s != nil && f.report != nil {
+				s.Told = Shown(f.report).Failure
+			}
+		}
+	}
+}
+
 // otherKinds is how many further kinds of failure get a line.
 const otherKinds = 2
 
 // Print writes the shortest failure of each manager, and counts its others by their kind.
 func (fs *Failures) Print(w io.Writer) {
 	for _, subject := range fs.Subjects {
-		all := fs.of[subject]
-		slices.SortStableFunc(all, byRank)
-		var shortest []failure // of each kind
-		counts := map[string]int{}
-		for _, f := range all {
-			if counts[f.kind]++; counts[f.kind] == 1 {
-				shortest = append(shortest, f)
-			}
-		}
+		shortest, counts := fs.byKind(subject)
 		first := shortest[0]
 		if first.report == nil {
 			fmt.Fprint(w, format.Paragraph("FAIL ", len("FAIL "), format.Line(first.search+": "+first.text)))

@@ -7,13 +7,16 @@ package search
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"xidlab/core"
+	"xidlab/harness/evidence"
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
+	"xidlab/internal/test/enginetest"
 	"xidlab/sim/hook"
 	"xidlab/sim/sync"
 	"xidlab/variants"
@@ -118,5 +121,25 @@ func TestUnfilledChannelIsAGap(t *testing.T) {
 		if o.ended() || strings.Contains(gaps, "no search filled channel commits (a.go:1)") != gap {
 			t.Errorf("capacity %d: %s; %+v", size, gaps, o)
 		}
+	}
+}
+
+func TestSavedFailureIsThePrintedOne(t *testing.T) {
+	failures := Failures{Dir: t.TempDir(), Command: "xbench explore"}
+	var jobs []Job
+	var outcomes []*Outcome
+	for _, program := range []string{"generated-sequences", "only-guard", "generated-pairs"} {
+		j, o := explored(program, enginetest.Xids{Bug: enginetest.OldestActive}.New)
+		failures.Add(&j, o)
+		jobs, outcomes = append(jobs, j), append(outcomes, o)
+	}
+	var printed strings.Builder
+	failures.Print(&printed)
+	e := Evidence(jobs, outcomes, "xbench explore")
+	failures.Tell(e)
+	told := slices.DeleteFunc(slices.Clone(e.Searches), func(s evidence.Search) bool { return s.Told == "" })
+	if len(told) != 1 || !strings.HasPrefix(printed.String(), "FAIL: "+told[0].Told+"\n") ||
+		!strings.HasPrefix(told[0].Told, "Horizon() returned") || !strings.Contains(printed.String(), told[0].Program+" on mine") {
+		t.Errorf("%d of %d searches are told: %+v\n%s", len(told), len(e.Searches), told, &printed)
 	}
 }

@@ -38,13 +38,7 @@ func (inv *Invocation) SavedEvidence(beside string) []report.File {
 // Judged returns r with the exclusions that the evidence beside its file demands. Every command that prints a choice
 // gets them from here.
 func (inv *Invocation) Judged(r *result.Run, file string) *result.Run {
-	var own []string
-	for _, v := range verdict.Violations(r) {
-		own = append(own, v.Variant)
-	}
 	variants := verdict.Variants(r)
 	excluded := report.Excluded(append(inv.SavedEvidence(file), report.File{Run: r}))
-	return verdict.Excluding(r, verdict.Only(excluded, func(v string) bool {
-		return slices.Contains(variants, v) && !slices.Contains(own, v)
-	}))
+	return verdict.Excluding(r, verdict.Only(excluded, func(v string) bool { return slices.Contains(variants, v) }))
 }

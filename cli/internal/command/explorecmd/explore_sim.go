@@ -96,6 +96,7 @@ func explorePrograms(ctx context.Context, inv *base.Invocation, f *exploreFlags)
 		fmt.Fprintf(inv.Log, "xbench explore: a violation could not be written: %v; the schedule is above\n", failures.Unwritten)
 	}
 	inv.LabelModels(f.variant, f.mutant)
+	failures.Tell(found.Explore)
 	unsaved := save.Save(inv, err != nil, func(e *evidence.File) { e.Explore = found.Explore })
 	found.failed, found.undecided = failures.Subjects, undecided
 	found.gaps = append(vacuumGaps(inv, jobs, found.failed), found.gaps...)
