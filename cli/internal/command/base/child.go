@@ -46,15 +46,26 @@ func (inv *Invocation) runChild(ctx context.Context, exe string, designs []build
 		cmd.Stdout = out.W // a file is inherited, so the child sees its write errors
 	}
 	filter := &crashFilter{to: inv.Log}
-	if log, ok := inv.Log.(*os.File); ok && inv.Args[0] == "check" && runtime.GOOS != "windows" {
+	if log, ok := inv.Log.(*os.File); ok && (inv.Args[0] == "check" || inv.Args[0] == "run") &&
+		runtime.GOOS != "windows" {
 		cmd.Stderr, cmd.ExtraFiles, cmd.Env = filter, []*os.File{log}, append(cmd.Env, LogVariable+"=3")
 	}
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	err := cmd.Run()
 	crash, unstarted := os.ReadFile(exe + crashSuffix)
 	_, unfinished := os.Stat(exe + doneSuffix)
+	notes := readNotes(exe)
+	_ = os.Remove(exe + notesSuffix) // most children write none
+	if inv.Args[0] == "check" {
+		fmt.Fprint(inv.Out, notes.unprinted())
+	} else {
+		fmt.Fprint(inv.Log, notes.unprinted()) // standard output may be meant for JSON
+	}
 	if len(crash) > 0 {
 		err := crashError(string(crash), designs)
+		if c, ok := errors.AsType[*managerCrash](err); ok {
+			c.notes = notes
+		}
 		filter.flush(exit.Code(err) == exit.Failed)
 		return err
 	}

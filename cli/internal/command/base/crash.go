@@ -3,13 +3,11 @@ package base
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 	"strings"
 
 	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
-	"xidlab/internal/parameter"
 	"xidlab/internal/stack"
 )
 
@@ -24,7 +22,7 @@ func crashError(crash string, designs []build.Design) error {
 		for _, f := range g.Stack {
 			for _, d := range designs {
 				if strings.HasPrefix(strings.ReplaceAll(f.Function, "%2e", "."), d.ImportPath+".") {
-					return exit.WithCode(exit.Failed, &managerCrash{d.Variant, fmt.Sprint(f.File, ":", f.Line)})
+					return exit.WithCode(exit.Failed, &managerCrash{variant: d.Variant, position: fmt.Sprint(f.File, ":", f.Line)})
 				}
 			}
 		}
@@ -38,7 +36,10 @@ func crashError(crash string, designs []build.Design) error {
 }
 
 // A managerCrash is a fatal error in the code of a -with package.
-type managerCrash struct{ variant, position string }
+type managerCrash struct {
+	variant, position string
+	notes             crashNotes
+}
 
 func (c *managerCrash) Error() string {
 	return fmt.Sprintf("%s crashed at %s (trace above); xbench explore looks for a schedule that leads there", c.variant, c.position)
@@ -54,9 +55,9 @@ func (inv *Invocation) saveCrash(dir string, c *managerCrash) error {
 	return save.Save(inv, true, func(e *evidence.File) {
 		e.Check = new(evidence.Check)
 		for _, v := range inv.Variants {
-			if parameter.Base(v.Name) == c.variant { // the trace does not tell the parameters
+			if violation := c.violation(v.Name); violation != "" {
 				e.Check.Subjects = append(e.Check.Subjects, evidence.Checked{
-					Subject: v.Name, Violation: "crashed at " + filepath.Base(c.position), In: "xbench " + inv.Args[0],
+					Subject: v.Name, Violation: violation, In: "xbench " + inv.Args[0],
 				})
 			}
 		}

@@ -77,10 +77,7 @@ func (inv *Invocation) Rebuild(ctx context.Context, n Needs) error {
 	show.Clear()
 	if exe != "" {
 		inv.leaveOut(refused, n.Variant)
-		err = inv.runChild(ctx, exe, designs)
-	}
-	if crash, ok := errors.AsType[*managerCrash](err); ok {
-		err = exit.Join(err, inv.saveCrash(n.Save, crash))
+		err = inv.runToEnd(ctx, exe, designs, n.Save)
 	}
 	all := inv.reportRefused(refused, err)
 	if n.Verdict && exe != "" && all != nil && !errors.Is(all, ErrReported) {

@@ -72,7 +72,8 @@ func Command(inv *base.Invocation) *ffcli.Command {
 		LongHelp: `Runs the benchmark and stress workloads on each variant: pinned, unpinned and
 oversubscribed, with the Go GC idle and busy. Every call is recorded and checked
 against the contract. A violation is printed, and saved as JSON and HTML with its
-history. A fifth of the time goes to 256 workers and to one reader that stays open.
+history. A fifth of the time goes to 256 workers and to one reader that stays open,
+and up to a tenth more to old writers, aborts, pins and unfinished commits.
 With FILEs, checks those histories instead (go doc xidlab/harness/history).
 
 With -isolation, runs transactions on an MVCC store and looks for isolation
@@ -198,10 +199,11 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	show := render.NewProgress(inv.Log)
 	var reports []*stress.Report
 	var unwritten error
+	told := map[string]string{} // the failures of engines, in their own calls
 	for i, s := range subjects {
 		if err != nil || suite.blocked(s.Name) || checks[i].Unfit { // a failure in the suite is reported even so
 			reports = append(reports, new(stress.Report))
-			checks[i].Conclude(ctx)
+			told[s.Name] = checks[i].Conclude(ctx)
 			continue
 		}
 		cfg.Name, cfg.Manager = s.Name, eitherSize(s)
@@ -224,7 +226,7 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 			scaled[s.Name] = checks[i].Scale(ctx, workers, scaleBudget, rep)
 			err = ctx.Err()
 		}
-		checks[i].Conclude(ctx)
+		told[s.Name] = checks[i].Conclude(ctx)
 		if err != nil && len(suite) == 0 {
 			break
 		}
@@ -240,6 +242,10 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	inv.LabelModels(f.variant, f.mutant)
 	unwritten = exit.Join(unwritten, save.Save(inv, err != nil, func(e *evidence.File) {
 		e.Check = scaled.addTo(suite.addTo(checkEvidence(f, cfg, subjects, reports, lacks, time.Since(began))))
+		for i := range e.Check.Subjects {
+			s := &e.Check.Subjects[i]
+			s.Violation = cmp.Or(told[s.Subject], s.Violation)
+		}
 	}))
 	switch {
 	case errors.Is(err, context.Canceled):

@@ -116,6 +116,30 @@ func checkWorkers(list string, cpus int) ([]int, error) {
 	return workers, err
 }
 
+// scriptRoom is the most transactions that a worker of a script with plain calls keeps open.
+const scriptRoom = 10
+
+// fitModes lowers the workers to a manager's room for open transactions. If the scripts with plain calls would
+// still fit in no mode, it adds modes with fewer workers. The writers of a manager with room for one take turns.
+func fitModes(modes []stress.Mode, room int, sessionsOnly bool) (fitted []stress.Mode, lowered bool) {
+	if room == 1 {
+		return modes, false
+	}
+	add := func(m stress.Mode, workers int) {
+		m.Workers = min(m.Workers, workers)
+		if !slices.ContainsFunc(fitted, func(other stress.Mode) bool { return other.String() == m.String() }) {
+			fitted = append(fitted, m)
+		}
+	}
+	for _, m := range modes {
+		add(m, room)
+		if lowered = lowered || m.Workers > room; !sessionsOnly && m.Workers == modes[0].Workers { // the lowest
+			add(m, max(room/scriptRoom, 2))
+		}
+	}
+	return fitted, lowered
+}
+
 // checkClocks returns the clocks of that name. They are of all CPUs on which this
 // process may run.
 func checkClocks(name string, top pin.Topology) (clocks []*record.Clock, note string, err error) {

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -32,6 +33,7 @@ type Subject struct {
 	variant          variants.Variant
 	sessionsOnly     bool
 	lags             bool
+	room             int // for open transactions
 
 	Unfit bool // the conformance suite has shown that the other checks cannot run
 
@@ -43,9 +45,10 @@ type Subject struct {
 	workers     int           // of the scale check, or 0
 	scaling     time.Duration
 	failed      bool
-	failedAlone bool // with one thread
-	beyondLag   bool // some failure is certainly no mere lag
-	unexplained bool // some failure has no finding, so the checks' own text must be printed
+	first       string // names the check that failed first
+	failedAlone bool   // with one thread
+	beyondLag   bool   // some failure is certainly no mere lag
+	unexplained bool   // some failure has no finding, so the checks' own text must be printed
 	findings    []render.Finding
 }
 
@@ -55,7 +58,7 @@ func NewSubject(inv *base.Invocation, v variants.Variant) *Subject {
 	m := v.New()
 	defer lifecycle.Close(m)
 	_, s.sessionsOnly = core.AsSessionsOnly(m)
-	s.lags = core.HorizonLags(m)
+	s.lags, s.room = core.HorizonLags(m), core.MaxOpen(m)
 	if e := calllog.Of(m); e != nil {
 		quiet := *inv
 		quiet.Out = &s.held
@@ -120,7 +123,8 @@ func (s *Subject) conformance(ctx context.Context) *coretest.Report {
 
 // Record checks the calls of real threads.
 func (s *Subject) Record(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
-	s.cfg = cfg
+	modes, lowered := fitModes(cfg.Modes, s.room, s.sessionsOnly)
+	s.cfg, cfg.Modes = cfg, modes
 	var latest *calllog.Log
 	var horizons stress.Coverage // a history does not record those of a manager with only sessions
 	if s.sessionsOnly {
@@ -130,6 +134,9 @@ func (s *Subject) Record(ctx context.Context, cfg stress.Config) (*stress.Report
 		})
 	}
 	rep, err := s.Stress(ctx, cfg)
+	if lowered {
+		rep.Notes = append(rep.Notes, fmt.Sprintf("%s runs with at most %d workers, because of its MaxOpen", cfg.Name, s.room))
+	}
 	rep.Coverage.Add(horizons)
 	rep.Coverage.Add(horizonCoverage(latest))
 	if v := rep.Violation; v != nil {
@@ -207,6 +214,11 @@ func (s *Subject) fail(found render.Finding, logs []*calllog.Log, blocked string
 	} else {
 		s.findings = append(s.findings, found)
 	}
+	if s.out != io.Discard { // a later check may crash the process
+		var text strings.Builder
+		s.first = cmp.Or(s.first, "fails "+found.By)
+		base.NoteFailure(s.variant.Name, cmp.Or(s.tell(&text, ""), s.first), text.String())
+	}
 }
 
 // Conclude follows the checks. It returns the first line of an engine's failure, or "".
@@ -216,13 +228,21 @@ func (s *Subject) Conclude(ctx context.Context) (failure string) {
 	if s.failed && s.sessionsOnly && !s.lags && !s.beyondLag && recorded && ctx.Err() == nil {
 		advice = s.tryLag(ctx)
 	}
+	if failure = s.tell(s.out, advice); s.failed {
+		base.NoteFailure(s.variant.Name, cmp.Or(failure, s.first), "")
+	}
+	return failure
+}
+
+// tell writes what has been held back. It returns the first line of an engine's failure, or "".
+func (s *Subject) tell(w io.Writer, advice string) (failure string) {
 	grave := slices.ContainsFunc(s.findings, func(f render.Finding) bool { return !f.Failure.Promise.OnlyLag() })
 	if s.engine != nil && s.failed && (grave || !s.unexplained) { // a lag must not lead beside a worse failure
-		failure, advice = s.engine.Failure(s.out, s.findings, advice), ""
+		failure, advice = s.engine.Failure(w, slices.Clone(s.findings), advice), ""
 	}
 	if failure == "" || s.unexplained {
-		_, _ = s.held.WriteTo(s.out) // the command reports a failed write of its output
-		render.Advice(s.out, s.variant.Name, advice)
+		_, _ = w.Write(s.held.Bytes()) // the command reports a failed write of its output
+		render.Advice(w, s.variant.Name, advice)
 	}
 	return failure
 }

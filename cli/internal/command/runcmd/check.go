@@ -30,6 +30,9 @@ func (s *stagedRun) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := s.rec.Save(); err != nil { // the run must be able to go on after a crash of the first variant
+		return err
+	}
 	show := render.NewProgress(s.Log)
 	show.Stage("check: " + format.Plural(len(pending), "variant"))
 	for i, v := range pending {

@@ -49,6 +49,9 @@ func (s *stagedRun) all(ctx context.Context) error {
 	for _, sentence := range s.plan.caveats {
 		s.rec.Caveat(sentence)
 	}
+	if s.plan.check > 0 { // or else the crash would count as a check
+		base.NoteResults(s.rec.JSONPath())
+	}
 	fmt.Fprintf(s.Log, "Expected duration: %v\n", s.plan.expected(s.rec.Run()))
 	// The endurance runs precede the samples, whose results would enlarge the heap and so slow
 	// the cycles of the Go GC down.
@@ -134,8 +137,19 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 	p, began := s.plan, s.Now()
 	selecting := len(s.rec.Run().Final) == 0 // later, further samples could select other finalists
+	failedCheck := func(v variants.Variant) bool {
+		return slices.ContainsFunc(s.rec.Run().Checks, func(c result.Check) bool {
+			return c.Variant == v.Name && c.Violation != ""
+		})
+	}
+	sound := slices.DeleteFunc(slices.Clone(p.variants), failedCheck)
+	workloads := func(name string, of []variants.Variant) error {
+		cfg := *p.workloads
+		cfg.Budget = max(cfg.Budget*time.Duration(len(of))/time.Duration(len(p.variants)), 1)
+		return s.sample(ctx, name, &cfg, of)
+	}
 	if selecting {
-		err = s.sample(ctx, "workloads", p.workloads, p.variants)
+		err = workloads("workloads", sound)
 	}
 	for _, stage := range result.StoreStages() {
 		if err != nil || p.onStore[stage.Name] == nil {
@@ -157,7 +171,12 @@ func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 		}
 		err = s.sample(ctx, stage.Title, &cfg, of)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	// Only the result file has these rows. They come last, because such a variant may well crash or block.
+	return workloads("workloads after a failed check", slices.DeleteFunc(slices.Clone(p.variants),
+		func(v variants.Variant) bool { return !failedCheck(v) }))
 }
 
 // sample measures benchmark cases. Their violations are in the run's failures, and do not end it.
