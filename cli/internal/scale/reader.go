@@ -35,6 +35,9 @@ type answer struct {
 
 func (s *session) startRead() *reader {
 	r := &reader{session: s, lastReturned: s.returned.Load()}
+	if s.engine != nil && s.engine.Style == calllog.SnapshotInBegin {
+		s.begun.Add(1)
+	}
 	s.acquire(&s.guards, leastGuards, func() {
 		var err error
 		r.snap, err = s.Retain()
