@@ -1,6 +1,10 @@
 package scale
 
-import "xidlab/core"
+import (
+	"time"
+
+	"xidlab/core"
+)
 
 const (
 	checkEvery = 64 // transactions
@@ -11,6 +15,9 @@ const (
 
 	// mostAfterwards limits the transactions after the end of the old writers.
 	mostAfterwards = 1 << 18
+
+	// longestWait ends the old writers if no transaction passes. It is shorter than the wait for a deadlock.
+	longestWait = time.Second
 
 	// A ring may lose an outcome only to the other outcome, or only to the same one. So each phase starts with several
 	// commits and aborts in a row. At any distance from these, the short transactions of oldAborts have both outcomes.
@@ -47,9 +54,9 @@ func (a ageing) run(p *phase) {
 		a.rows = append(a.rows, a.writer.write(func(*version) {}))
 	}
 	sessions := []*session{p.connect(), p.connect(), a.writer}
-	if a.writers { // one shares the session of a reader, because a MaxOpen of 4 may count sessions
-		sessions = append(sessions, p.connect())
-		a.rows = append(a.rows, sessions[3].begin(), sessions[0].begin())
+	endWriters := func() {}
+	if a.writers {
+		endWriters = a.beginWriters()
 	}
 	// The readers begin during a transaction that commits. So no horizon passes the aborts while they are open.
 	a.rows = append(a.rows, a.writer.write(func(*version) {
@@ -67,13 +74,8 @@ func (a ageing) run(p *phase) {
 	a.pass(func(n int64) bool { p.age.Store(n); return !p.over(n) })
 	if a.noVacuum, aborted.pinned = false, false; a.pins {
 		p.manager.(core.Pinner).Unpin(aborted.mark)
-	} else if a.writers {
-		sessions[3].commit(a.rows[inARow])
-		a.check()
-		sessions[0].abort(a.rows[inARow+1])
-		a.keepsOld = true // it has seen both open, so the manager must still hide their rows from it
-		a.pass(func(n int64) bool { return n < min(p.age.Load(), mostAfterwards) })
 	}
+	endWriters()
 	a.check()
 	a.old.endRead()
 	a.writer.write(func(*version) {})
@@ -81,6 +83,46 @@ func (a ageing) run(p *phase) {
 	a.young.endRead()
 	for _, s := range sessions {
 		s.disconnect()
+	}
+}
+
+// beginWriters begins two transactions. The result commits one and aborts the other.
+//
+// A manager may rightly hold new transactions back until an old one ends. If none passes for a while, both writers
+// therefore commit early, and the phase ends at that age.
+func (a *ageing) beginWriters() (end func()) {
+	first, second := a.connect(), a.connect()
+	commits, aborts := first.begin(), second.begin()
+	a.rows, a.oldWriter = append(a.rows, commits, aborts), commits
+	due, early := make(chan struct{}), make(chan bool, 1)
+	go func() {
+		defer close(early)
+		defer a.catch()
+		// A phase that ends by count does not depend on the time.
+		for before := int64(-1); (before < a.begun.Load() || a.Commits > 0) && a.found.Load() == nil; {
+			before = a.begun.Load()
+			select {
+			case <-due:
+				return
+			case <-time.After(longestWait):
+			}
+		}
+		if a.stop.Store(true); a.found.Load() == nil { // or else the manager may be closed
+			first.commit(commits)
+			second.commit(aborts)
+		}
+		early <- true
+	}()
+	return func() {
+		if close(due); !<-early {
+			first.commit(commits)
+			a.check()
+			second.abort(aborts)
+			a.keepsOld = true // it has seen both open, so the manager must still hide their rows from it
+			a.pass(func(n int64) bool { return n < min(a.age.Load(), mostAfterwards) })
+		}
+		first.disconnect()
+		second.disconnect()
 	}
 }
 
@@ -100,7 +142,11 @@ func (a *ageing) pass(more func(n int64) bool) {
 			}
 			continue
 		}
-		v := a.writer.write(func(*version) {})
+		v := a.writer.write(func(v *version) { // a snapshot must tell a young writer too, however old its xmin is
+			a.young.endRead()
+			a.young = a.young.startRead()
+			a.young.watch(v)
+		})
 		if doubled && !a.keepsOld {
 			a.old.endRead()
 			a.young.endRead()

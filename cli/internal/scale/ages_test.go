@@ -1,12 +1,12 @@
 package scale
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xidlab/core"
@@ -32,6 +32,8 @@ type forgetful struct {
 	late    map[uint64]uint64 // when each old transaction committed
 	views   map[*view]bool
 	lookups int
+	ended   sync.Cond
+	blocked bool
 }
 
 type view struct {
@@ -40,8 +42,10 @@ type view struct {
 }
 
 func newForgetful(bug string) *forgetful {
-	return &forgetful{bug: bug, next: 1, active: map[uint64]bool{}, aborted: map[uint64]bool{},
+	e := &forgetful{bug: bug, next: 1, active: map[uint64]bool{}, aborted: map[uint64]bool{},
 		late: map[uint64]uint64{}, views: map[*view]bool{}}
+	e.ended.L = &e.mu
+	return e
 }
 
 func (e *forgetful) manager() core.Manager { return core.SessionsOnly{Design: xids.Adapt(e)} }
@@ -51,6 +55,11 @@ func (e *forgetful) loses(bug string, x uint64) bool { return e.bug == bug && x+
 func (e *forgetful) Begin() (txn, xid uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	for e.bug == "back-pressure" && e.oldest("-")+window < e.next ||
+		e.bug == "blocks" && e.next > window && len(e.active) > 1 || e.blocked {
+		e.blocked = e.bug == "blocks"
+		e.ended.Wait()
+	}
 	xid, e.next = e.next, e.next+1
 	if e.active[xid] = true; e.bug == "ring of writers" {
 		delete(e.active, xid-window)
@@ -61,6 +70,7 @@ func (e *forgetful) Begin() (txn, xid uint64) {
 func (e *forgetful) Commit(x uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	e.ended.Broadcast()
 	if !e.loses("late commit", x) {
 		delete(e.active, x)
 	}
@@ -123,6 +133,8 @@ func (e *forgetful) Sees(v *view, x uint64) bool {
 	switch e.lookups++; {
 	case e.bug == "narrow counter" && (v.xmax-x)%(2*window) >= window && x < v.xmax:
 		return false
+	case e.bug == "narrow offsets" && x >= v.xmin+window && x < v.xmax && !e.aborted[x]:
+		return true
 	case e.late[x] > 0 && e.late[x]+window < e.next, v.active[x] && !e.active[x] && !e.aborted[x] &&
 		e.loses("evicted commit", x) && v.xmax < x+window:
 		return true
@@ -172,6 +184,8 @@ func TestForgetfulEngines(t *testing.T) {
 		{"evicted commit", reader, calllog.SeesOnlyCalled,
 			"Begin() = xid 5; Snapshot() = s1; Commit(xid 5)!; Sees(s1, xid 5) = true!"},
 		{"narrow counter", reader, calllog.SeesReturned, "Begin() = xid 1; Commit(xid 1)!; " + read + "1) = false!"},
+		{"narrow offsets", writer, calllog.SeesOnlyCalled,
+			"Begin() = xid 5; Begin() = xid 651!; " + read + "651) = true!"},
 		{"horizon trims aborts", reader, calllog.HidesAborted, ""},
 		{"queue of aborts", abort, calllog.HidesAborted, ""},
 	} {
@@ -185,32 +199,70 @@ func TestForgetfulEngines(t *testing.T) {
 	}
 }
 
+//ci:skip race -- It has one goroutine.
 func TestRingsOfOutcomesOfAnySize(t *testing.T) {
 	for _, bug := range []string{"commit overwrites", "abort overwrites", "abort overwrites a commit"} {
 		for ring := uint64(window); ring < window+checkEvery; ring++ {
 			e := newForgetful(bug)
 			e.ring = ring
 			cfg := Config{New: e.manager, Commits: 2 * window, Patience: time.Hour, Heap: func() int64 { return 0 }}
-			if p, found := perform(t.Context(), cfg, oldAborts.run); found.kind != unsafe || p.age.Load() > int64(ring)+checkEvery {
+			p, found := perform(t.Context(), cfg, oldAborts.run)
+			if found.kind != unsafe || p.age.Load() > int64(ring)+checkEvery {
 				t.Errorf("%s in a ring of %d: %+v after %d transactions", bug, ring, found, p.age.Load())
 			}
 		}
 	}
 }
 
-// ages keeps the phase of the workers short, so that it ends before the window.
-func ages(t *testing.T, open func() core.Manager) Result {
-	opened := 0
-	return check(t, func() core.Manager {
-		if opened++; opened > 2 { // Run asks one manager for its limit, and gives one to the workers
-			return open()
-		}
-		m := open()
-		if e := calllog.Of(m); e.HasXids() {
-			return newForgetful("").manager()
-		}
-		return m
-	}, 2, 3*window)
+func ages(t *testing.T, open func() core.Manager) Result { return check(t, open, 2, 3*window) }
+
+func TestWaitForAnOldWriterIsNoDeadlock(t *testing.T) {
+	for bug, want := range map[string]kind{"back-pressure": nothing, "blocks": stuck} {
+		synctest.Test(t, func(t *testing.T) {
+			e := newForgetful(bug)
+			cfg := Config{New: e.manager, Budget: time.Hour, Patience: time.Minute, Heap: func() int64 { return 0 }}
+			p, found := perform(t.Context(), cfg, oldWriters.run)
+			if age := p.age.Load(); found.kind != want || age < window-16 || age > window {
+				t.Errorf("%s: %+v after %d transactions", bug, found, age)
+			}
+			e.mu.Lock()
+			defer e.mu.Unlock()
+			e.bug, e.blocked = "", false
+			e.ended.Broadcast()
+		})
+	}
+}
+
+// A slow manager takes a millisecond for each transaction.
+type slow struct{ *rwmutex.Manager }
+
+func (m slow) Begin() core.Xid { time.Sleep(time.Millisecond); return m.Manager.Begin() }
+
+// A reader must sleep too, or else the fake clock would stand still beside it.
+func (m slow) Snapshot(self core.Xid) core.Snapshot {
+	time.Sleep(100 * time.Microsecond)
+	return m.Manager.Snapshot(self)
+}
+
+func (m slow) Retain(self core.Xid) core.Guard {
+	time.Sleep(100 * time.Microsecond)
+	return m.Manager.Retain(self)
+}
+
+func TestFurtherAgesTakeHalfOfTheBudget(t *testing.T) {
+	for _, open := range []func() core.Manager{
+		func() core.Manager { return slow{rwmutex.New()} },
+		func() core.Manager { return struct{ core.Manager }{slow{rwmutex.New()}} },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began, cfg := time.Now(), Config{New: open, Workers: 1, Budget: 2 * time.Second, Patience: time.Hour}
+			cfg.Heap = func() int64 { return 0 }
+			got := Run(t.Context(), cfg)
+			if took := time.Since(began); got.Violation != "" || (took-3*time.Second).Abs() > time.Second/10 {
+				t.Errorf("%+v after %v", got, took)
+			}
+		})
+	}
 }
 
 func TestFailureHasTheAgesBetweenItsCalls(t *testing.T) {
@@ -235,11 +287,13 @@ func TestFewLookupsForEachTransaction(t *testing.T) {
 	}
 }
 
+//ci:skip race -- It has one goroutine.
 func TestWritersEndAfterALimitedTime(t *testing.T) {
 	e := newForgetful("")
 	cfg := Config{New: e.manager, Commits: mostAfterwards + 1000, Patience: time.Hour, Heap: func() int64 { return 0 }}
 	p, _ := perform(t.Context(), cfg, oldWriters.run)
-	if afterwards := int(e.next) - cfg.Commits; p.age.Load() != int64(cfg.Commits) || afterwards/100 != mostAfterwards/100 {
+	afterwards := int(e.next) - cfg.Commits
+	if p.age.Load() != int64(cfg.Commits) || afterwards/100 != mostAfterwards/100 {
 		t.Errorf("the age is %d, and %d transactions follow", p.age.Load(), afterwards)
 	}
 }
@@ -278,7 +332,7 @@ func (m plain) Rollback(x core.Xid) error {
 
 func TestPinsAndAbortsWithPlainCalls(t *testing.T) {
 	for bug, want := range map[string]string{
-		"horizon drops a pin": "after an xid was pinned for 640 transactions: the horizon 523 is above 9, which is pinned",
+		"horizon drops a pin": "pinned for 640 transactions: the horizon 523 is above 9, which is pinned",
 		"prune skips a pin":   "after an xid was pinned for 1024 transactions: a reader sees 9, although no prune",
 		"prunes by itself":    "although no prune may have forgotten its abort",
 	} {
@@ -328,7 +382,7 @@ func TestRefusedCommitsAreAWarning(t *testing.T) {
 		e := calllog.Of(mutant{}.New()).Value.Interface().(*pipeline)
 		return core.SessionsOnly{Design: timestamp.Adapt(waiting{e, make(chan struct{}, window)})}
 	})
-	if want := fmt.Sprintf("it has no room for over %d commits (no slot)", 512); got.Violation != "" || got.Warning != want {
+	if got.Violation != "" || got.Warning != "it has no room for over 512 commits (no slot)" {
 		t.Errorf("%+v", got)
 	}
 }

@@ -33,6 +33,9 @@ func (r *reader) withCalls(f *calllog.Failure, v *version, mark core.Xid, visibl
 		}
 		f.Calls = append(f.Calls, c)
 	}
+	if r.oldWriter != nil && r.oldWriter.began.begun < v.began.begun-1 { // v is not one of the two
+		defer add(calllog.Begin, r.oldWriter.began, uint64(r.oldWriter.mark))
+	}
 	if f.Promise == calllog.KeepsOpenReader || f.Promise == calllog.KeepsActive {
 		add(calllog.Discardable, *r.horizonRose.Load(), f.Got)
 	}

@@ -23,7 +23,7 @@ import (
 type Config struct {
 	New      func() core.Manager
 	Workers  int           // at least 2; a manager's MaxOpen lowers it
-	Budget   time.Duration // the workers and the old reader get half each, and the other ages together up to a further half
+	Budget   time.Duration // the workers and the old reader get half each; the other ages add up to a half
 	Commits  int           // if positive, each phase ends after so many commits, and Budget is ignored
 	Patience time.Duration // after this time without progress, the manager counts as blocked
 	Heap     func() int64  // returns the live heap in bytes
@@ -66,31 +66,39 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 	}
 	r.Workers, r.Readers = int(p.sessions.peak.Load()), int(p.guards.peak.Load())
 	where := fmt.Sprintf("with %d workers", r.Workers)
+	// A failure of the workers lists no calls, so an engine goes on until one goroutine shows a failure too.
+	untold := found.kind == unsafe && p.engine != nil
 	// age runs a further phase, which gets one of so many parts of the first phase's time.
 	age := func(body func(*phase), parts time.Duration, reached *int, after string) {
-		if own := cfg; found.kind < unsafe && ctx.Err() == nil {
+		if own := cfg; (found.kind < unsafe || untold) && ctx.Err() == nil {
 			own.Budget /= parts
 			p, later := perform(ctx, own, body)
 			if *reached = int(p.age.Load()); later.kind == noRoom {
-				r.Warning = cmp.Or(r.Warning, fmt.Sprintf("it has no room for over %d commits (%s)", *reached, later.text))
-			} else if later.kind > found.kind {
-				found, where = later, fmt.Sprintf(after, *reached)
+				r.Warning = cmp.Or(r.Warning,
+					fmt.Sprintf("it has no room for over %d commits (%s)", *reached, later.text))
+			} else if later.kind > found.kind || later.kind == unsafe && later.inEngine != nil {
+				found, where, untold = later, fmt.Sprintf(after, *reached), false
 			}
 		}
 	}
-	if found.kind < unsafe && ctx.Err() == nil { // or else p may have no manager
+	if (found.kind < unsafe || untold) && ctx.Err() == nil { // or else p may have no manager
 		_, only := core.AsSessionsOnly(p.manager)
+		_, pins := p.manager.(core.Pinner)
+		parts := time.Duration(3) // the old writers need two
+		if pins = pins && !only && p.horizon != nil; pins {
+			parts++
+		}
 		age(oldReader.run, 1, &r.Age, "after a reader was open for %d commits")
-		if p.room >= 4 && (p.engine == nil || p.engine.HasXids()) {
-			age(oldWriters.run, 3, &r.Ages.Writer, "after a writer was open for %d transactions")
+		if p.engine.HasXids() && p.room >= 4 || p.engine == nil && p.room >= 5 { // the limit may count sessions
+			age(oldWriters.run, parts, &r.Ages.Writer, "after a writer was open for %d transactions")
 		}
 		if !only || p.engine != nil && p.engine.KeepsAborts {
-			age(oldAborts.run, 3, &r.Ages.Abort, "after %d transactions without a vacuum")
+			age(oldAborts.run, parts, &r.Ages.Abort, "after %d transactions without a vacuum")
 		}
-		if _, pins := p.manager.(core.Pinner); pins && !only && p.horizon != nil {
-			age(oldPin.run, 3, &r.Ages.Pin, "after an xid was pinned for %d transactions")
+		if pins {
+			age(oldPin.run, parts, &r.Ages.Pin, "after an xid was pinned for %d transactions")
 		}
-		if p.room >= 4 && p.stamps.Load() {
+		if p.room >= 4 && p.stamps.Load() && !untold {
 			age((*phase).unfinishedCommits, 4, &r.Ages.Commit, "after a commit was unfinished during %d later ones")
 		}
 	}
@@ -130,6 +138,7 @@ type phase struct {
 	unlimited bool            // the conformance suite requires room for hundreds of its sessions and guards
 	room      int             // for open transactions
 	ordered   bool            // few threads make calls, so that a failure can list those that matter
+	oldWriter *version        // or nil
 	pruned    core.Xid        // the manager may have forgotten the aborts below it
 
 	stamps       atomic.Bool  // the manager has written a stamp back

@@ -127,7 +127,8 @@ func TestCorrectManagersReachTheFullSize(t *testing.T) {
 	})
 	ages := map[string]Ages{
 		"osic": {Writer: 1500}, "hekaton": {Writer: 1500, Commit: 2048}, "pipeline": {Commit: 2048},
-		"large ring": {Commit: 254}, "lagging": {Commit: 2048}, "one writer": {}, "no guards": {Writer: 1500, Abort: 1500},
+		"large ring": {Commit: 254}, "lagging": {Commit: 2048}, "one writer": {},
+		"no guards": {Writer: 1500, Abort: 1500},
 	}
 	for _, v := range all {
 		want, ok := ages[v.Name]
@@ -178,7 +179,7 @@ func (m wrongVacuum) OldestRequired() (core.Xid, bool) {
 }
 
 func TestMutantsWithPlainCalls(t *testing.T) {
-	for byCSN, want := range map[bool]string{true: "OldestCSN is above", false: "invisible to an open reader"} {
+	for byCSN, want := range map[bool]string{true: "OldestCSN is above", false: "workers: the horizon "} {
 		got := check(t, func() core.Manager { return wrongVacuum{epoch.New(), byCSN} }, 2, 100)
 		if !strings.Contains(got.Violation, want) {
 			t.Errorf("%+v", got)

@@ -102,7 +102,7 @@ func Warnings(variant string, suite *coretest.Report, r scale.Result) (sentences
 		}
 	}
 	if r.Warning != "" {
-		add(r.Warning + "; enlarge its table, or measure the store with fewer workers")
+		add(r.Warning + "; enlarge its table, declare the limit with MaxOpen, or measure the store with fewer workers")
 	}
 	return sentences
 }
