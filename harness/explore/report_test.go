@@ -283,10 +283,12 @@ func TestEveryPauseHasItsLine(t *testing.T) {
 		{"ABABA", "", nil, true, "switch A pauses in Commit(x), for B switch B pauses in s=Snapshot, for A " +
 			"switch A pauses in Commit(x), for B"},
 		{"ABABAB", "", nil, true, "switch A pauses in Commit(x), for B switch B pauses in s=Snapshot, for A " +
-			"switch A pauses in Commit(x), for B switch and 1 later pause"},
+			"switch and 2 later pauses"},
+		{"ABAB", "a.go", func(i int) int { return []int{1, 5, 2, 5}[i] }, true,
+			"switch A pauses in Commit(x) between a.go:1 and a.go:2, for B"},
 	} {
 		r := lateDraw()
-		r.Events, r.Ops[0].Returned = nil, c.returned
+		r.Events, r.Ops[0].Returned, r.Ops[0].Answer = nil, c.returned, ""
 		for i, name := range c.threads {
 			e := sched.Event{Thread: int(name - 'A'), Op: int(name - 'A'), File: c.file, Line: i + 1}
 			if c.line != nil {

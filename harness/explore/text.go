@@ -110,21 +110,21 @@ func listOps(label string, ops []ReportOp) []string {
 // pauses says where a call was when other threads ran. In a minimal schedule the bug needs each of these.
 func (r *Report) pauses() (lines []string) {
 	const most = 3
-	n := 0
+	var texts, inOneLine []string // the latter are mostly waits, so they count only if there are no others
 	for i := range r.Events {
-		e, rest := &r.Events[i], r.Events[i+1:]
-		if e.Op < 0 {
-			continue
-		}
+		e, rest, list := &r.Events[i], r.Events[i+1:], &texts
 		_, _, place := describe(e)
-		where := " after " + place
-		if next := slices.IndexFunc(rest, func(later Event) bool { return later.Op == e.Op }); next >= 0 {
+		where := strings.TrimSuffix(" after "+place, " after ")
+		next := slices.IndexFunc(rest, func(later Event) bool { return later.Op == e.Op })
+		if e.Op < 0 || next < 0 && (r.Ops[e.Op].Returned || r.Ops[e.Op].Answer != "") {
+			continue // it has ended, or waits for ever
+		} else if next >= 0 {
 			if from, to := gap(e, &rest[next]); from != "" && to != "" && from != to {
 				where = " between " + from + " and " + to
+			} else {
+				list = &inOneLine
 			}
 			rest = rest[:next]
-		} else if r.Ops[e.Op].Returned {
-			continue
 		}
 		var others []string
 		for _, other := range rest {
@@ -133,15 +133,18 @@ func (r *Report) pauses() (lines []string) {
 			}
 		}
 		if slices.Sort(others); others != nil {
-			if n++; n <= most {
-				text := fmt.Sprintf("%s pauses in %s%s, for %s", threadName(e.Thread), r.Ops[e.Op].Text,
-					strings.TrimSuffix(where, " after "), format.List(slices.Compact(others), "and"))
-				lines = append(lines, paragraph("switch    ", text, len(text))...)
-			}
+			*list = append(*list, fmt.Sprintf("%s pauses in %s%s, for %s", threadName(e.Thread), r.Ops[e.Op].Text,
+				where, format.List(slices.Compact(others), "and")))
 		}
 	}
-	if n > most {
-		lines = append(lines, "switch    and "+format.Plural(n-most, "later pause"))
+	if texts == nil {
+		texts = inOneLine
+	}
+	if len(texts) > most {
+		texts = append(texts[:most-1], fmt.Sprint("and ", len(texts)-most+1, " later pauses"))
+	}
+	for _, text := range texts {
+		lines = append(lines, paragraph("switch    ", text, len(text))...)
 	}
 	return lines
 }
