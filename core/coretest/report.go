@@ -25,7 +25,7 @@ type Report struct {
 // A Skip is a check that needs capabilities which the manager lacks.
 type Skip struct {
 	Check string
-	Lacks string // names of interfaces in package core, separated by commas; "a vacuum"; or, for a [core.Limiter], "room for ..."
+	Lacks string // interfaces of package core, separated by commas; "a vacuum"; or, for a [core.Limiter], "room for ..."
 }
 
 // Lacks returns the optional interfaces that m does not implement, such as "core.Pinner".

@@ -145,7 +145,7 @@ func TestExactBounds(t *testing.T) {
 	for _, sees := range []bool{false, true} {
 		snap, _ := xids.Adapt(&constant{sees: sees}).Open(nil).Retain()
 		if snap.Includes(1) != sees || snap.Includes(core.MaxXid) != sees || snap.Bound() != core.MaxXid+1 {
-			t.Errorf("a snapshot with the bound %d does not ask the engine about the first and the last xid", snap.Bound())
+			t.Errorf("a snapshot with the bound %d does not ask about the first or the last xid", snap.Bound())
 		}
 	}
 	m := (&diary{horizon: 5}).manager().Design
@@ -260,5 +260,6 @@ func TestAdapterAllocatesNothing(t *testing.T) {
 
 func TestMutantsOfBounds(t *testing.T) {
 	testsize.Compiles(t)
-	mutationtest.Mutate(t, ".", "bounds.mutants").Kill(t, "TestExactBounds|TestMisfitsPanicWithTheRemedy|TestOptionalMethods")
+	mutationtest.Mutate(t, ".", "bounds.mutants").Kill(t,
+		"TestExactBounds|TestMisfitsPanicWithTheRemedy|TestOptionalMethods")
 }

@@ -101,7 +101,7 @@ type Check struct {
 	Conformance int    `json:"conformance,omitempty"` // checks of the conformance suite that passed
 	Vacuous     bool   `json:"vacuous,omitempty"`     // hardly any operations overlapped
 	Violation   string `json:"violation,omitempty"`   // one line; "" if none was found
-	Blocked     bool   `json:"blocked,omitempty"`     // a call did not return, or the variant crashed; it was not measured after that
+	Blocked     bool   `json:"blocked,omitempty"`     // it blocked or crashed, and was not measured after that
 
 	// These say how far the scale check went. They are 0 if it did not run.
 	Workers   int  `json:"workers,omitempty"`

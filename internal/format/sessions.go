@@ -3,6 +3,9 @@ package format
 // PlainCalls is what a variant with only sessions lacks, in the lists of skipped work.
 const PlainCalls = "core.Manager"
 
+// Vacuum is what an engine without Horizon or Discardable lacks in the same lists.
+const Vacuum = "a vacuum"
+
 // Commits is what a case lacks in the same lists if none of its transactions has succeeded.
 const Commits = "a commit in each sample"
 

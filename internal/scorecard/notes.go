@@ -87,7 +87,7 @@ func NoFinalist(r *result.Run) []string {
 func lacks(r *result.Run, l *verdict.Line) []string {
 	lacks, rows := slices.Clone(cmp.Or(l.Endurance, new(result.Endurance)).Lacks), r.Headline()
 	for _, s := range r.Skipped {
-		if s.Variant == l.Variant && s.Lacks != format.PlainCalls { // the recommendation names that
+		if s.Variant == l.Variant && s.Lacks != format.PlainCalls && s.Lacks != format.Vacuum { // said elsewhere
 			lacks = append(lacks, s.Lacks)
 		}
 	}

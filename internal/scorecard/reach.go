@@ -16,7 +16,8 @@ func Reach(checks []result.Check) string {
 		if c.Workers == 0 {
 			return ""
 		}
-		for i, n := range [...]int{c.Workers, c.Readers, c.ReaderAge, c.Ages.Writer, c.Ages.Abort, c.Ages.Pin, c.Ages.Commit} {
+		a := c.Ages
+		for i, n := range [...]int{c.Workers, c.Readers, c.ReaderAge, a.Writer, a.Abort, a.Pin, a.Commit} {
 			least[i] = cmp.Or(min(least[i], n), least[i], n)
 		}
 	}
@@ -26,5 +27,6 @@ func Reach(checks []result.Check) string {
 	}
 	ages = present(ages...)
 	return when(len(checks) > 0, fmt.Sprintf(", nor with %d workers, %d open readers and a reader %s commits old",
-		least[0], least[1], format.Compact(least[2]))) + when(len(ages) > 0, ", nor with "+and(ages)+" transactions old")
+		least[0], least[1], format.Compact(least[2]))) +
+		when(len(ages) > 0, ", nor with "+and(ages)+" transactions old")
 }

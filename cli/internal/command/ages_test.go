@@ -94,7 +94,9 @@ func (c *clock) Commit(apply func(uint64)) {
 
 func TestEngineWithoutAVacuum(t *testing.T) {
 	for method, adapt := range map[string]func() core.SessionManager{
-		"Horizon":     func() core.SessionManager { return xids.AdaptWithoutVacuum(limitedStarter{Engine: starter.New()}) },
+		"Horizon": func() core.SessionManager {
+			return xids.AdaptWithoutVacuum(limitedStarter{Engine: starter.New()})
+		},
 		"Discardable": func() core.SessionManager { return timestamp.AdaptWithoutVacuum(new(clock)) },
 	} {
 		inv := counted(t, ownVariant(func() core.Manager { return core.SessionsOnly{Design: adapt()} }))
@@ -102,9 +104,11 @@ func TestEngineWithoutAVacuum(t *testing.T) {
 		if strings.Contains(out, "exact horizon") {
 			t.Errorf("got:\n%s", out)
 		}
-		inv.says(t, "check -isolation -variant mine -level snapshot-isolation -duration 500ms", exit.OK)
+		inv.says(t, "check -isolation -variant mine -level snapshot-isolation -duration 500ms", exit.OK,
+			"mine: any vacuum")
 		inv.says(t, oneSample+"-plots=false -workload ycsb-a/rows=1k,session-horizon", exit.OK,
-			"mine has no vacuum, so none was checked, and its store grows with every write", "mine lacks a vacuum")
+			"mine has no vacuum, so none was checked, and its store grows with every write",
+			"mine does not run session-horizon")
 		var ran []string
 		for _, row := range loadRun(t, resultFile(t, "results")).Rows {
 			ran = append(ran, row.Variant+" "+row.Workload)

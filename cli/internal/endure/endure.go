@@ -160,9 +160,7 @@ func (r *run) measure(e *result.Endurance) {
 	if _, ok := r.m.(core.Pruner); !ok && r.sessions == nil {
 		e.Lacks = append(e.Lacks, "core.Pruner")
 	}
-	if r.noVacuum = horizon.Absent(r.m); r.noVacuum {
-		e.Lacks = append(e.Lacks, "a vacuum")
-	}
+	r.noVacuum = horizon.Absent(r.m)
 	if core.MaxOpen(r.m) == 1 {
 		r.turn = new(sync.Mutex)
 	}

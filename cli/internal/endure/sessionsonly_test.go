@@ -1,7 +1,6 @@
 package endure
 
 import (
-	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -79,7 +78,7 @@ func TestNoVacuumIsNoStall(t *testing.T) {
 	m := new(model)
 	cfg := m.config()
 	cfg.New = func() core.Manager { return core.SessionsOnly{Design: timestamp.AdaptWithoutVacuum(&clock{model: m})} }
-	if e := mustRun(t, cfg); e.Violation != "" || e.Stalls || e.Short || !slices.Equal(e.Lacks, []string{"a vacuum"}) {
+	if e := mustRun(t, cfg); e.Violation != "" || e.Stalls || e.Short {
 		t.Errorf("%+v", e)
 	}
 }

@@ -139,7 +139,8 @@ func TestSavedFailureIsThePrintedOne(t *testing.T) {
 	failures.Tell(e)
 	told := slices.DeleteFunc(slices.Clone(e.Searches), func(s evidence.Search) bool { return s.Told == "" })
 	if len(told) != 1 || !strings.HasPrefix(printed.String(), "FAIL: "+told[0].Told+"\n") ||
-		!strings.HasPrefix(told[0].Told, "Horizon() returned") || !strings.Contains(printed.String(), told[0].Program+" on mine") {
+		!strings.HasPrefix(told[0].Told, "Horizon() returned") ||
+		!strings.Contains(printed.String(), told[0].Program+" on mine") {
 		t.Errorf("%d of %d searches are told: %+v\n%s", len(told), len(e.Searches), told, &printed)
 	}
 }

@@ -34,7 +34,8 @@ func TestCrashTakesNothingWithIt(t *testing.T) {
 	t.Parallel()
 	s := exampleModule(t)
 	starter, _, _ := strings.Cut(testfile.Read(t, "example/starter/engine.go"), "func (e *Engine) Horizon")
-	testfile.Write(t, filepath.Join(s.dir, "young", "engine.go"), starter+"func (e *Engine) MaxOpen() int { return 9 }\n")
+	testfile.Write(t, filepath.Join(s.dir, "young", "engine.go"),
+		starter+"func (e *Engine) MaxOpen() int { return 9 }\n")
 	testfile.Write(t, filepath.Join(s.dir, "fatal", "engine.go"), fatalBesideThreads)
 	const xbench, found = "go run xidlab/cmd/xbench ", `StartRead\(\) returned 0 after the Commit at 1 had returned`
 	const both = " -with ./fatal,./young -variant fatal,young "

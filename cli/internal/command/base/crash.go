@@ -22,7 +22,8 @@ func crashError(crash string, designs []build.Design) error {
 		for _, f := range g.Stack {
 			for _, d := range designs {
 				if strings.HasPrefix(strings.ReplaceAll(f.Function, "%2e", "."), d.ImportPath+".") {
-					return exit.WithCode(exit.Failed, &managerCrash{variant: d.Variant, position: fmt.Sprint(f.File, ":", f.Line)})
+					position := fmt.Sprint(f.File, ":", f.Line)
+					return exit.WithCode(exit.Failed, &managerCrash{variant: d.Variant, position: position})
 				}
 			}
 		}

@@ -22,6 +22,8 @@ import (
 	"xidlab/harness/mvcc"
 	"xidlab/harness/survey"
 	"xidlab/internal/format"
+	"xidlab/internal/horizon"
+	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
 )
 
@@ -67,7 +69,11 @@ func isolationVariants(ctx context.Context, inv *base.Invocation, f *checkFlags)
 	var reports []*survey.Report
 	var wrong []string
 	var unwritten error
+	var omitted []string
 	for i, s := range subjects {
+		if lifecycle.Ask(s.New, horizon.Absent) {
+			omitted = append(omitted, s.Name+": any vacuum")
+		}
 		cfg := survey.Config{
 			Name: s.Name, Managers: []func() core.Manager{s.New, s.Small}, Levels: chosen, Workloads: loads, Seed: f.Seed,
 			Budget: f.Duration / time.Duration(len(subjects)), // however long others took: on a busy machine it is more
@@ -106,7 +112,8 @@ func isolationVariants(ctx context.Context, inv *base.Invocation, f *checkFlags)
 		}
 	}
 	passed := "no forbidden anomaly on " + format.Plural(len(subjects), "variant") + " (" + format.List(ran, "and") + ")"
-	inv.Verdict = base.VerdictLine(err, passed, "levels and workloads that a variant skips", "the contract itself (xbench check and xbench explore)")
+	inv.Verdict = base.VerdictLine(err, passed, append(omitted, "levels and workloads that a variant skips",
+		"the contract itself (xbench check and xbench explore)")...)
 	return exit.Join(err, unwritten)
 }
 

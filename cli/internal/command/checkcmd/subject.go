@@ -135,7 +135,8 @@ func (s *Subject) Record(ctx context.Context, cfg stress.Config) (*stress.Report
 	}
 	rep, err := s.Stress(ctx, cfg)
 	if lowered {
-		rep.Notes = append(rep.Notes, fmt.Sprintf("%s runs with at most %d workers, because of its MaxOpen", cfg.Name, s.room))
+		rep.Notes = append(rep.Notes,
+			fmt.Sprintf("%s runs with at most %d workers, because of its MaxOpen", cfg.Name, s.room))
 	}
 	rep.Coverage.Add(horizons)
 	rep.Coverage.Add(horizonCoverage(latest))

@@ -32,7 +32,8 @@ func (p *runPlan) considerUsers(inv *base.Invocation) (err error) {
 		}
 		if lifecycle.Ask(v.New, horizon.Absent) {
 			p.caveats = append(p.caveats, v.Name+" has no vacuum, so none was checked, and its store grows with every "+
-				"write. Its figure is that of a young store: it pays for new memory, but not for removing old versions.")
+				"write. Its figure is that of a young store: it pays for new memory, but not for removing old "+
+				"versions.")
 		}
 		if base.OneWriter(v) {
 			p.caveats = append(p.caveats, v.Name+" allows one writer, so its writers queue at a mutex.")
