@@ -170,7 +170,8 @@ func TestWithoutVacuum(t *testing.T) {
 	d := &diary{horizon: 9, limit: 8}
 	m := core.SessionsOnly{Design: xids.AdaptWithoutVacuum(d)}
 	transact(core.Open(m))
-	if m.Design.Horizon() > 1 || m.Design.Horizon() > 1 || m.MaxOpen() != 4 || m.Close() != nil {
+	m.Design.Horizon() // with a vacuum, the second call would lead to ForgetAborted
+	if m.Design.Horizon() > 1 || m.MaxOpen() != 4 || m.Close() != nil {
 		t.Errorf("the horizon is %d, and the limit %d", m.Design.Horizon(), m.MaxOpen())
 	}
 	d.want(t, "B1 B2 C1 C2 X")
