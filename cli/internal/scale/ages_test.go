@@ -377,12 +377,27 @@ func TestUnfinishedCommits(t *testing.T) {
 	}
 }
 
+func newWaiting() core.Manager {
+	e := calllog.Of(mutant{}.New()).Value.Interface().(*pipeline)
+	return core.SessionsOnly{Design: timestamp.Adapt(waiting{e, make(chan struct{}, window)})}
+}
+
 func TestRefusedCommitsAreAWarning(t *testing.T) {
-	got := ages(t, func() core.Manager {
-		e := calllog.Of(mutant{}.New()).Value.Interface().(*pipeline)
-		return core.SessionsOnly{Design: timestamp.Adapt(waiting{e, make(chan struct{}, window)})}
-	})
+	got := ages(t, newWaiting)
 	if got.Violation != "" || got.Warning != "it has no room for over 512 commits (no slot)" {
 		t.Errorf("%+v", got)
 	}
+}
+
+// A finding ends the wait for a phase, but not its goroutines. So Run may read the age at any later time.
+func TestRefusedRoundAddsNoAge(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := Config{New: newWaiting, Workers: 2, Commits: 3 * window, Patience: time.Hour}
+		cfg.Heap = func() int64 { return 0 }
+		p, found := perform(t.Context(), cfg, (*phase).unfinishedCommits)
+		time.Sleep(time.Minute) // until all of them have ended
+		if found.kind != noRoom || p.age.Load() != 512 {
+			t.Errorf("%+v at the age %d", found, p.age.Load())
+		}
+	})
 }

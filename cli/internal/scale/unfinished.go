@@ -61,7 +61,9 @@ func (p *phase) stall(n, goroutines int64) (reached int64) {
 	p.awaitStandstill(&p.called, before+n, 50)
 	p.awaitStandstill(&p.returned, math.MaxInt64, 2) // the last commits still have to reach the manager
 	reached = p.called.Load() - before
-	p.age.Store(max(p.age.Load(), reached))
+	if p.found.Load() == nil { // after the load above, because a refused commit counts as called
+		p.age.Store(max(p.age.Load(), reached))
+	}
 	spawn(&reads, func(s *session) { // any of these calls may wait for the stalled commit
 		p.askHorizon()
 		r := s.startRead()
