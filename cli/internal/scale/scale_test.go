@@ -3,6 +3,7 @@ package scale
 import (
 	"cmp"
 	"math"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -179,11 +180,19 @@ func (m wrongVacuum) OldestRequired() (core.Xid, bool) {
 }
 
 func TestMutantsWithPlainCalls(t *testing.T) {
-	for byCSN, want := range map[bool]string{true: "OldestCSN is above", false: "workers: the horizon "} {
+	for byCSN, want := range map[bool]string{
+		true:  "OldestCSN is above",
+		false: "which is (invisible to an open reader|active); too high", // the workers may meet either row first
+	} {
 		got := check(t, func() core.Manager { return wrongVacuum{epoch.New(), byCSN} }, 2, 100)
-		if !strings.Contains(got.Violation, want) {
+		if !regexp.MustCompile("^with 2 workers: .*" + want).MatchString(got.Violation) {
 			t.Errorf("%+v", got)
 		}
+	}
+	cfg := Config{Commits: 100, Patience: time.Hour, Heap: func() int64 { return 0 }}
+	cfg.New = func() core.Manager { return wrongVacuum{Manager: epoch.New()} }
+	if _, found := perform(t.Context(), cfg, oldReader.run); !strings.Contains(found.text, "invisible to an open reader") {
+		t.Errorf("beside an old reader: %+v", found)
 	}
 }
 
