@@ -14,7 +14,8 @@ func NeedPlainCalls(m core.Manager) error {
 	return nil
 }
 
-// needVacuum keeps a workload from timing the constant horizon of an engine that has none.
+// needVacuum keeps a workload from timing the constant horizon of an engine that has none. The gate builds this
+// package in older commits, so it can name neither horizon.Absent nor format.Vacuum.
 func needVacuum(m core.Manager) error {
 	only, _ := core.AsSessionsOnly(unwrapped(m))
 	if engine, ok := only.Design.(interface{ LacksVacuum() bool }); ok && engine.LacksVacuum() {

@@ -68,11 +68,14 @@ func (a ageing) run(p *phase) {
 		a.writer.abort(aborted)
 		a.rows = append(a.rows, aborted)
 	}
-	if aborted.pinned = a.pins; a.pins {
+	if a.pins {
+		aborted.pinned = true
 		must(p.manager.(core.Pinner).Pin(aborted.mark))
 	}
 	a.pass(func(n int64) bool { p.age.Store(n); return !p.over(n) })
-	if a.noVacuum, aborted.pinned = false, false; a.pins {
+	a.noVacuum = false // the last checks ask for the horizon too
+	if a.pins {
+		aborted.pinned = false
 		p.manager.(core.Pinner).Unpin(aborted.mark)
 	}
 	endWriters()
@@ -107,14 +110,16 @@ func (a *ageing) beginWriters() (end func()) {
 			case <-time.After(longestWait):
 			}
 		}
-		if a.stop.Store(true); a.found.Load() == nil { // or else the manager may be closed
+		a.stop.Store(true)
+		if a.found.Load() == nil { // or else the manager may be closed
 			first.commit(commits)
 			second.commit(aborts)
 		}
 		early <- true
 	}()
 	return func() {
-		if close(due); !<-early {
+		close(due)
+		if !<-early {
 			first.commit(commits)
 			a.check()
 			second.abort(aborts)
@@ -135,7 +140,8 @@ func (a *ageing) pass(more func(n int64) bool) {
 		if !doubled && !last && n%checkEvery != 0 { // nobody reads these rows, which makes the transactions faster
 			a.begun.Add(1)
 			_, err := a.writer.Begin()
-			if must(err); a.abortEvery > 0 && n%a.abortEvery == 1 {
+			must(err)
+			if a.abortEvery > 0 && n%a.abortEvery == 1 {
 				must(a.writer.Rollback())
 			} else {
 				must(a.writer.Commit())

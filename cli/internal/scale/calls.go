@@ -18,7 +18,8 @@ func (p *phase) broken(promise calllog.Promise, got, other uint64, mark, horizon
 	return &calllog.Failure{Promise: promise, Got: got, Other: other}
 }
 
-// withCalls adds the engine's calls to a failure that r has found in a lookup of v.
+// withCalls adds the engine's calls to a failure that r has found in a lookup of v. A failure blames its first two
+// calls, so the calls that only give the context are deferred.
 func (r *reader) withCalls(f *calllog.Failure, v *version, mark core.Xid, visible bool) *calllog.Failure {
 	if r.engine == nil || !r.ordered {
 		return f

@@ -17,7 +17,10 @@ func VacuumGaps(m core.Manager) (gaps []string) {
 	}
 	e := calllog.Of(m)
 	if horizon.Absent(m) {
-		method := map[bool]string{true: "Horizon", false: "Discardable"}[e.HasXids()]
+		method := "Discardable"
+		if e.HasXids() {
+			method = "Horizon"
+		}
 		gaps = append(gaps, "any vacuum (add "+method+" if it has one)")
 	}
 	if e.HasXids() && !e.KeepsAborts {
