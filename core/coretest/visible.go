@@ -37,7 +37,8 @@ func checkPage(s core.Snapshot, rows []core.Version) error {
 		differs := func(op string, got bool, err error) error {
 			return fmt.Errorf("%s of row %d (xmin %s, xmax %s) = %v, %v, want %v, %v", op, i, name(row.Xmin), name(row.Xmax), got, err, want, wantErr)
 		}
-		if one, err := visible(s, row); one != want || !sameLookupError(err, wantErr) {
+		one, err := caught(func() bool { return core.Visible(s, row.Xmin, row.Xmax) })
+		if one != want || !sameLookupError(err, wantErr) {
 			return differs("Visible", one, err)
 		}
 		if got[i] != want || wantErr != nil && !sameLookupError(batchErr, wantErr) {
@@ -60,8 +61,8 @@ func sameLookupError(a, b error) bool {
 	return (a == nil) == (b == nil) && errors.Is(a, core.ErrTooOld) == errors.Is(b, core.ErrTooOld)
 }
 
-// visible is core.Visible with its panic as an error.
-func visible(s core.Snapshot, row core.Version) (yes bool, err error) {
+// caught returns the answer of ask, or the error with which it panics.
+func caught(ask func() bool) (yes bool, err error) {
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
@@ -71,7 +72,7 @@ func visible(s core.Snapshot, row core.Version) (yes bool, err error) {
 			panic(p)
 		}
 	}()
-	return core.Visible(s, row.Xmin, row.Xmax), nil
+	return ask(), nil
 }
 
 // scan is s.Lookup(x) through core.VisibleBatch.

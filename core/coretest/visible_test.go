@@ -62,7 +62,10 @@ func TestBatchMustReportTooOld(t *testing.T) {
 	if err := checkPage(core.NewSnapshot(tooOldView{}, core.None, 2, 8, 0), rows); err != nil {
 		t.Error(err)
 	}
-	guesses := &batchView{tooOldView{}, func(s core.Snapshot, r core.Version) bool { yes, _ := visible(s, r); return yes }}
+	guesses := &batchView{tooOldView{}, func(s core.Snapshot, r core.Version) bool {
+		yes, _ := caught(func() bool { return core.Visible(s, r.Xmin, r.Xmax) })
+		return yes
+	}}
 	if checkPage(core.NewSnapshot(guesses, core.None, 2, 8, 0), rows) == nil {
 		t.Error("a batch that swallows ErrTooOld passes")
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/horizon"
 	"xidlab/internal/onerow"
 	"xidlab/internal/sched"
@@ -27,10 +28,10 @@ func lagsBriefly(m core.Manager) bool {
 func (s *script) idleAfterThreads() bool {
 	open := 0
 	for _, st := range slices.Concat(s.setup, slices.Concat(s.threads...)) {
-		switch st.op {
-		case opBegin, opRetain:
+		switch st.Op {
+		case follow.Begin, follow.Retain:
 			open++
-		case opCommit, opRollback, opRelease:
+		case follow.Commit, follow.Rollback, follow.Release:
 			open--
 		}
 	}
@@ -39,12 +40,12 @@ func (s *script) idleAfterThreads() bool {
 
 // checkCatchUp panics if a manager with only sessions has a horizon that stays behind. All sessions are closed.
 func (c *client) checkCatchUp() {
-	if !c.sessionsOnly || c.ignoresLag || c.lags && !c.briefLag {
+	if !c.SessionsOnly || c.ignoresLag || c.Lags && !c.briefLag {
 		return
 	}
 	c.checksLag = true
-	checkIdle(c.m, "in the end")
-	if f := sched.Sequential(func() { catchUp(c.m, core.MaxHorizonLag); sched.Settle() }); f != nil {
+	checkIdle(c.Manager, "in the end")
+	if f := sched.Sequential(func() { catchUp(c.Manager, core.MaxHorizonLag); sched.Settle() }); f != nil {
 		if f.Kind == sched.Panic || f.Kind == sched.Deadlock {
 			f.Text += "\nThe model checker was running a further transaction, to see the horizon catch up."
 		}

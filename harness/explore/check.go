@@ -67,13 +67,13 @@ func (k *checker) encode() []byte {
 	c := k.c
 	b := k.key[:0]
 	for i := range c.setup {
-		b = binary.AppendUvarint(c.setup[i].record(b), uint64(c.setupNext[i]))
+		b = binary.AppendUvarint(c.setup[i].Append(b), uint64(c.setupNext[i]))
 	}
 	for i := range c.threads {
-		b = c.threads[i].record(b)
+		b = c.threads[i].Append(b)
 	}
 	for i := range c.end {
-		b = binary.AppendUvarint(c.end[i].record(b), uint64(c.endNext[i]))
+		b = binary.AppendUvarint(c.end[i].Append(b), uint64(c.endNext[i]))
 	}
 	for _, word := range c.final {
 		b = binary.AppendUvarint(b, word)

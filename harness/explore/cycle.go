@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 )
 
 // A session is what a serializable transaction did that has committed, by the
@@ -39,13 +40,13 @@ func (c *client) anomaly() (cycle []string) {
 				continue
 			}
 			if k := meet(a.reads, b.writes); k != nil && a.known && !a.sees.Has(b.xid) {
-				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s read %s before %s wrote it", nameXid(a.xid), keyText(k), nameXid(b.xid))})
+				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s read %s before %s wrote it", follow.Name(a.xid), keyText(k), follow.Name(b.xid))})
 			}
 			if k := meet(b.reads, a.writes); k != nil && b.known && b.sees.Has(a.xid) {
-				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s read %s after %s wrote it", nameXid(b.xid), keyText(k), nameXid(a.xid))})
+				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s read %s after %s wrote it", follow.Name(b.xid), keyText(k), follow.Name(a.xid))})
 			}
 			if k := meet(a.writes, b.writes); k != nil && b.known && b.sees.Has(a.xid) {
-				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s wrote %s after %s wrote it", nameXid(b.xid), keyText(k), nameXid(a.xid))})
+				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s wrote %s after %s wrote it", follow.Name(b.xid), keyText(k), follow.Name(a.xid))})
 			}
 		}
 	}
@@ -94,19 +95,19 @@ func (c *client) sessions() (committed []*session) {
 		}
 		return all[x]
 	}
-	c.eachAnswer(func(st *step, a *answer) {
-		if a.refused.kind != noError {
+	c.eachAnswer(func(st *step, a *follow.Answer) {
+		if !a.OK() {
 			return
 		}
-		switch st.op {
-		case opBeginSerializable:
-			s := of(c.xid(st, c.xids, 0))
-			s.sees, s.known = a.set, !a.yes
-		case opRecordRead, opRecordCollectionRead, opRecordVaultRead:
-			s := of(c.xid(st, c.xids, 0))
+		switch st.Op {
+		case follow.BeginSerializable:
+			s := of(st.with(c.xids).Xid())
+			s.sees, s.known = a.Set, !a.Yes
+		case follow.RecordRead, follow.RecordCollectionRead, follow.RecordVaultRead:
+			s := of(st.with(c.xids).Xid())
 			s.reads = append(s.reads, st.args[1].key)
-		case opCommitSerializable:
-			s := of(c.xid(st, c.xids, 0))
+		case follow.CommitSerializable:
+			s := of(st.with(c.xids).Xid())
 			committed = append(committed, s)
 			for _, k := range st.args[1:] {
 				if k.key != nil {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/horizon"
 	"xidlab/internal/sched"
 )
@@ -35,7 +36,7 @@ func mustRun(t *testing.T, k mistake, p Program, cfg sched.Config) *Result {
 // for what a lock around everything allows.
 func TestPrograms(t *testing.T) {
 	names := map[string]bool{}
-	var used [opcodes]bool
+	var used [follow.Ops]bool
 	executions := 0
 	for _, p := range slices.Concat(Programs, Ladders()) {
 		s, err := parse(p.Text)
@@ -43,7 +44,7 @@ func TestPrograms(t *testing.T) {
 			t.Fatalf("%s: %v", p.Name, err)
 		}
 		for _, st := range slices.Concat(s.setup, s.end, flat(s.threads)) {
-			used[st.op] = true
+			used[st.Op] = true
 		}
 		if s.String() != p.Text && p.Measures == "" {
 			t.Errorf("%s: its text is %q, canonically %q", p.Name, p.Text, s)
@@ -65,7 +66,7 @@ func TestPrograms(t *testing.T) {
 	}
 	for op, yes := range used {
 		if !yes {
-			t.Errorf("no program uses %s", operations[op].name)
+			t.Errorf("no program uses %s", follow.Op(op))
 		}
 	}
 	t.Logf("%d programs, %d executions", len(names), executions)

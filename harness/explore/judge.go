@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 )
 
 // A judge decides about histories that have the same answers. It knows the
@@ -18,7 +19,7 @@ type judge struct {
 	traits
 	setupWrong      string // why the setup is wrong, or ""
 	anomaly         []string
-	setup, ops, end []answer
+	setup, ops, end []follow.Answer
 	setupNext       []core.Xid
 	endNext         []core.Xid
 	xids, known     []core.Xid
@@ -69,7 +70,7 @@ func newJudge(c *client) *judge {
 	if f, ok := j.begin(true); ok {
 		j.enter(f, &node{move: move{op: -1}})
 	} else {
-		j.setupWrong = f.reason
+		j.setupWrong = f.Reason
 	}
 	return j
 }
@@ -79,11 +80,11 @@ func newJudge(c *client) *judge {
 // has then taken another.
 func (j *judge) takenXids() (taken core.XidSet) {
 	for p, st := range j.steps {
-		if j.ops[p].refused.kind != noError {
+		if !j.ops[p].OK() {
 			continue
 		}
-		switch st.op {
-		case opCommit, opRollback, opCommitGroup, opBeginSerializable, opCommitSerializable:
+		switch st.Op {
+		case follow.Commit, follow.Rollback, follow.CommitGroup, follow.BeginSerializable, follow.CommitSerializable:
 			for _, a := range st.args {
 				if x := a.xid(j.xids); a.key == nil && x != core.None && !slices.Contains(j.known, x) && !taken.Has(x) {
 					taken = core.NewXidSet(append(taken, x)...)
@@ -96,23 +97,23 @@ func (j *judge) takenXids() (taken core.XidSet) {
 
 // phasesOf returns the phases of an operation of a thread. Between its registration
 // and its snapshot a transaction can be seen by those who use it, too, or guess it.
-func (j *judge) phasesOf(p int) []phase {
+func (j *judge) phasesOf(p int) []follow.Phase {
 	st := j.steps[p]
-	if st.op != opBeginSerializable || j.ops[p].refused.kind != noError {
-		return j.phases(st.op)
+	if st.Op != follow.BeginSerializable || !j.ops[p].OK() {
+		return j.Phases(st.Op)
 	}
 	x := st.args[0].xid(j.xids)
 	for q, other := range j.steps {
 		for i, a := range other.args {
-			if j.thread[q] != j.thread[p] && operations[other.op].takes(i) != key && a.xid(j.xids) == x {
-				return []phase{first, last}
+			if j.thread[q] != j.thread[p] && operations[other.Op].takes(i) != key && a.xid(j.xids) == x {
+				return []follow.Phase{follow.First, follow.Last}
 			}
 		}
 	}
 	if j.taken.Has(x) {
-		return []phase{first, last}
+		return []follow.Phase{follow.First, follow.Last}
 	}
-	return []phase{whole}
+	return []follow.Phase{follow.Whole}
 }
 
 // moves calls f with each move that an operation can make after n.
@@ -123,7 +124,7 @@ func (j *judge) moves(n *node, op int, alone bool, f func(*node)) {
 		}
 	}
 	try(move{op: op, alone: alone})
-	if j.steps[op].op == opAllocateCommitted && n.begun>>op&1 == 0 {
+	if j.steps[op].Op == follow.AllocateCommitted && n.begun>>op&1 == 0 {
 		for _, x := range j.taken {
 			try(move{op: op, lost: x})
 		}
@@ -140,35 +141,33 @@ func (n *node) lostBy(op int) core.Xid {
 	return core.None
 }
 
-func cloneAnswers(as []answer) []answer {
+func cloneAnswers(as []follow.Answer) []follow.Answer {
 	as = slices.Clone(as)
 	for i := range as {
-		as[i].set = slices.Clone(as[i].set)
+		as[i].Set = slices.Clone(as[i].Set)
 	}
 	return as
 }
 
 // begin returns a follower that has done the setup.
-func (j *judge) begin(explain bool) (*follower, bool) {
-	f := newFollower(j.script, j.traits, j.xids, j.known)
-	f.explain, f.taken = explain, j.taken
-	ok := f.sequence(j.script.setup, j.setup, j.setupNext)
+func (j *judge) begin(explain bool) (*follow.Follower, bool) {
+	f := follow.New(j.Traits, len(j.vars), len(j.keys))
+	f.Explain, f.Known, f.Taken = explain, j.known, j.taken
+	ok := j.followAlone(f, j.script.setup, j.setup, j.setupNext)
 	return f, ok
 }
 
-// sequence follows operations that ran alone.
-func (f *follower) sequence(steps []step, answers []answer, nexts []core.Xid) bool {
-	f.allocating = false
+// followAlone follows operations that ran alone, and the bounds after them.
+func (j *judge) followAlone(f *follow.Follower, steps []step, answers []follow.Answer, nexts []core.Xid) bool {
+	f.Allocating = false
 	for i := range steps {
-		for _, p := range f.phases(steps[i].op) {
-			if !f.step(&steps[i], &answers[i], p, true) {
-				if f.explain {
-					f.reason = fmt.Sprintf("%s = %s, want %s", f.text(&steps[i]), answers[i].text(steps[i].op), f.reason)
-				}
-				return false
+		if st, a := &steps[i], &answers[i]; !f.Alone(st.with(j.xids), a) {
+			if f.Explain {
+				f.Reason = fmt.Sprintf("%s = %s, want %s", j.text(st), a.Text(st.Op), f.Reason)
 			}
+			return false
 		}
-		if !f.asked && !f.bound(nexts[i]) {
+		if !f.Asked && !f.Bound(nexts[i]) {
 			return false
 		}
 	}
@@ -176,7 +175,7 @@ func (f *follower) sequence(steps []step, answers []answer, nexts []core.Xid) bo
 }
 
 // replay returns a follower in the state of n.
-func (j *judge) replay(n *node, explain bool) *follower {
+func (j *judge) replay(n *node, explain bool) *follow.Follower {
 	var path []*node
 	for ; n.parent != nil; n = n.parent {
 		path = append(path, n)
@@ -185,32 +184,50 @@ func (j *judge) replay(n *node, explain bool) *follower {
 	for _, n := range slices.Backward(path) {
 		j.apply(f, n.parent, n.move)
 	}
-	f.explain = explain
+	f.Explain = explain
 	return f
 }
 
 // apply lets f, in the state of n, make a move.
-func (j *judge) apply(f *follower, n *node, mv move) bool {
+func (j *judge) apply(f *follow.Follower, n *node, mv move) bool {
 	if len(j.taken) > 0 && n.begun>>mv.op&1 == 0 {
-		if x := n.lostBy(mv.op); x != core.None && f.m.Status(x) == core.Active && !f.m.IsRegistered(x) {
-			return f.no("%s, the xid that this call has already begun", nameXid(x))
+		if x := n.lostBy(mv.op); x != core.None && f.Spec.Status(x) == core.Active && !f.Spec.IsRegistered(x) {
+			f.Reason = follow.Name(x) + ", the xid that this call has already begun"
+			return false
 		}
 	}
-	f.allocating = j.mayAllocate(n, mv.op)
+	f.Allocating = j.mayAllocate(n, mv.op)
 	if mv.lost != core.None {
-		return f.begin(mv.lost)
+		return f.Begin(mv.lost)
 	}
-	p := whole
+	p := follow.Whole
 	if ps := j.phasesOf(mv.op); len(ps) > 1 {
 		p = ps[n.begun>>mv.op&1]
 	}
-	return f.step(j.steps[mv.op], &j.ops[mv.op], p, mv.alone)
+	return f.Step(j.steps[mv.op].with(j.xids), &j.ops[mv.op], p, mv.alone)
+}
+
+// mayAllocate reports whether another thread than that of op may be inside a Begin or
+// AllocateCommitted after n. A thread is in its last operation that has taken effect, or in
+// the next.
+func (j *judge) mayAllocate(n *node, op int) bool {
+	for p, st := range j.steps {
+		if !st.Op.Allocates() || j.thread[p] == j.thread[op] {
+			continue
+		}
+		waits := p > 0 && j.thread[p-1] == j.thread[p] && n.done>>(p-1)&1 == 0
+		returned := p+1 < len(j.steps) && j.thread[p+1] == j.thread[p] && n.begun>>(p+1)&1 != 0
+		if !waits && !returned {
+			return true
+		}
+	}
+	return false
 }
 
 // move returns where a move leads from n, nil if the answer would have been
 // another.
 func (j *judge) move(n *node, mv move) *node {
-	mv.alone = mv.alone && j.steps[mv.op].op.isHorizon()
+	mv.alone = mv.alone && j.steps[mv.op].Op.IsHorizon()
 	if to, ok := n.next[mv]; ok {
 		return to
 	}
@@ -234,7 +251,7 @@ func (j *judge) move(n *node, mv move) *node {
 
 // enter returns the node with the state of f and the sets of n: n, unless there
 // is one already.
-func (j *judge) enter(f *follower, n *node) *node {
+func (j *judge) enter(f *follow.Follower, n *node) *node {
 	j.key = binary.AppendUvarint(j.key[:0], n.done)
 	j.key = binary.AppendUvarint(j.key, n.begun)
 	if len(j.taken) > 0 {
@@ -242,7 +259,7 @@ func (j *judge) enter(f *follower, n *node) *node {
 			j.key = binary.AppendUvarint(j.key, uint64(n.lostBy(op)))
 		}
 	}
-	j.key = f.state(j.key)
+	j.key = f.State(j.key)
 	if old, ok := j.index[string(j.key)]; ok {
 		return old
 	}
@@ -264,6 +281,6 @@ func (j *judge) accepts(n *node) bool {
 	return n.accept > 0
 }
 
-func (j *judge) ending(f *follower) bool {
-	return f.sequence(j.script.end, j.end, j.endNext) && f.ends(j.final)
+func (j *judge) ending(f *follow.Follower) bool {
+	return j.followAlone(f, j.script.end, j.end, j.endNext) && j.finalAnswers(f)
 }

@@ -66,36 +66,21 @@ func keyText(key any) string {
 	return string(key.(collection))
 }
 
-// writes returns the keys among the arguments.
-func (st *step) writes() (w core.Writes) {
-	for _, a := range st.args {
-		switch k := a.key.(type) {
-		case core.RowKey:
-			w.Rows = append(w.Rows, k)
-		case core.VaultKey:
-			w.Vault = append(w.Vault, k)
-		}
-	}
-	return w
-}
-
-// subs returns the transactions among the arguments, but for the first.
-func (s *script) subs(st *step, xs []core.Xid) (subs []core.Xid) {
-	for i, a := range st.args {
-		if i > 0 && a.key == nil {
-			subs = append(subs, s.xid(st, xs, i))
-		}
-	}
-	return subs
-}
-
-// record tells m that x reads a key.
-func record(m core.Serializer, x core.Xid, key any) error {
-	switch k := key.(type) {
+// add appends an argument of the given sort.
+func (st *step) add(a arg, want sort) {
+	st.args = append(st.args, a)
+	switch k := a.key.(type) {
 	case core.RowKey:
-		return m.RecordRead(x, k)
+		st.Keys.Rows = append(st.Keys.Rows, k)
+	case collection:
+		st.Keys.Rows = append(st.Keys.Rows, core.RowKey{Collection: string(k)})
 	case core.VaultKey:
-		return m.RecordVaultRead(x, k)
+		st.Keys.Vault = append(st.Keys.Vault, k)
+	default:
+		if want == xid || want == writtenOrXid {
+			st.xidArgs, st.Xids = append(st.xidArgs, a), append(st.Xids, core.None)
+		} else {
+			st.Of = a.v
+		}
 	}
-	return m.RecordCollectionRead(x, string(key.(collection)))
 }

@@ -3,13 +3,15 @@ package explore
 import (
 	"fmt"
 	"strings"
+
+	"xidlab/internal/follow"
 )
 
 // A ladder is an operation, alone and beside more and more rounds of what gets
 // in its way, done by another thread: if its own accesses grow from rung to rung
 // they have no bound.
 type ladder struct {
-	measures opcode
+	measures follow.Op
 	setup    string
 	own      string // one operation
 	round    string // # is the number of the round
@@ -21,31 +23,31 @@ const rungs = 3
 // The serializable operations have none, as they wait for each other in every
 // variant.
 var ladders = []ladder{
-	{opBegin, "", "Begin", "Begin"},
-	{opAllocateCommitted, "", "AllocateCommitted", "s#=Snapshot Includes(s#, 1)"},
-	{opCommit, "x=Begin", "Commit(x)", "s#=Snapshot Includes(s#, x)"},
-	{opRollback, "x=Begin", "Rollback(x)", "s#=Snapshot Includes(s#, x)"},
-	{opCommitGroup, "x=Begin y=Begin", "CommitGroup(x, y)", "s#=Snapshot Includes(s#, x)"},
-	{opSnapshot, "", "Snapshot", "Begin"},
-	{opIncludes, olderSnapshots, "Includes(s, x)", "Includes(s#, x)"},
-	{opScan, olderSnapshots, "Scan(s, x)", "Includes(s#, x)"},
-	{opInProgress, olderSnapshots, "InProgress(s)", "Includes(s#, x)"},
-	{opStatus, "x=Begin", "Status(x)", "y#=Begin Commit(y#) s#=Snapshot Includes(s#, x)"},
-	{opOldestActive, "x=Begin", "OldestActive", "y#=Begin Commit(y#) s#=Snapshot Includes(s#, x)"},
-	{opPeekNext, "", "PeekNext", "Begin"},
-	{opRetain, "", "Retain", "Begin"},
-	{opRelease, "g=Retain", "Release(g)", "OldestRequired"},
-	{opRetainSnapshot, "s=Snapshot", "RetainSnapshot(s)", "OldestRequired"},
-	{opOldestRequired, "x=Begin x1=Begin x2=Begin x3=Begin Begin Rollback(x) Rollback(x1) Rollback(x2) Rollback(x3)", "OldestRequired", "Pin(x#) OldestRequired Unpin(x#)"},
-	{opPin, "", "Pin(1)", "OldestRequired"},
-	{opUnpin, "Pin(1)", "Unpin(1)", "OldestRequired"},
-	{opPinCount, "", "PinCount(1)", "Pin(1)"},
-	{opOldestPinned, "", "OldestPinned", "Pin(1)"},
-	{opPruneAborted, "x=Begin Rollback(x)", "PruneAborted", "s#=Snapshot Includes(s#, x)"},
-	{opObserveCommitted, "", "ObserveCommitted(9)", "Begin"},
-	{opCheckpointExcluded, "", "CheckpointExcluded", "Begin"},
-	{opCheckpointProjection, "", "CheckpointProjection", "Begin"},
-	{opReservesUniqueKey, "x=Begin y=Begin", "ReservesUniqueKey(x, y)", "z#=Begin Commit(z#) s#=Snapshot Includes(s#, y)"},
+	{follow.Begin, "", "Begin", "Begin"},
+	{follow.AllocateCommitted, "", "AllocateCommitted", "s#=Snapshot Includes(s#, 1)"},
+	{follow.Commit, "x=Begin", "Commit(x)", "s#=Snapshot Includes(s#, x)"},
+	{follow.Rollback, "x=Begin", "Rollback(x)", "s#=Snapshot Includes(s#, x)"},
+	{follow.CommitGroup, "x=Begin y=Begin", "CommitGroup(x, y)", "s#=Snapshot Includes(s#, x)"},
+	{follow.Snapshot, "", "Snapshot", "Begin"},
+	{follow.Includes, olderSnapshots, "Includes(s, x)", "Includes(s#, x)"},
+	{follow.Scan, olderSnapshots, "Scan(s, x)", "Includes(s#, x)"},
+	{follow.InProgress, olderSnapshots, "InProgress(s)", "Includes(s#, x)"},
+	{follow.Status, "x=Begin", "Status(x)", "y#=Begin Commit(y#) s#=Snapshot Includes(s#, x)"},
+	{follow.OldestActive, "x=Begin", "OldestActive", "y#=Begin Commit(y#) s#=Snapshot Includes(s#, x)"},
+	{follow.PeekNext, "", "PeekNext", "Begin"},
+	{follow.Retain, "", "Retain", "Begin"},
+	{follow.Release, "g=Retain", "Release(g)", "OldestRequired"},
+	{follow.RetainSnapshot, "s=Snapshot", "RetainSnapshot(s)", "OldestRequired"},
+	{follow.OldestRequired, "x=Begin x1=Begin x2=Begin x3=Begin Begin Rollback(x) Rollback(x1) Rollback(x2) Rollback(x3)", "OldestRequired", "Pin(x#) OldestRequired Unpin(x#)"},
+	{follow.Pin, "", "Pin(1)", "OldestRequired"},
+	{follow.Unpin, "Pin(1)", "Unpin(1)", "OldestRequired"},
+	{follow.PinCount, "", "PinCount(1)", "Pin(1)"},
+	{follow.OldestPinned, "", "OldestPinned", "Pin(1)"},
+	{follow.PruneAborted, "x=Begin Rollback(x)", "PruneAborted", "s#=Snapshot Includes(s#, x)"},
+	{follow.ObserveCommitted, "", "ObserveCommitted(9)", "Begin"},
+	{follow.CheckpointExcluded, "", "CheckpointExcluded", "Begin"},
+	{follow.CheckpointProjection, "", "CheckpointProjection", "Begin"},
+	{follow.ReservesUniqueKey, "x=Begin y=Begin", "ReservesUniqueKey(x, y)", "z#=Begin Commit(z#) s#=Snapshot Includes(s#, y)"},
 }
 
 // olderSnapshots get in the way of a younger one, s, each a little more than the
@@ -74,7 +76,7 @@ func Ladders() (programs []Program) {
 }
 
 func (l ladder) programs(suffix string) (programs []Program) {
-	name := operations[l.measures].name
+	name := l.measures.String()
 	var rounds []string
 	for rung := range rungs + 1 {
 		p := Program{

@@ -16,27 +16,27 @@ func (c *client) checkLeaks() {
 	if !sched.LocksHeld() {
 		return
 	}
-	if c.sessionsOnly {
+	if c.SessionsOnly {
 		panic(sched.Undecided("a lock is still held after all sessions were closed: look for a missing Unlock"))
 	}
-	for _, g := range c.guards {
+	for _, g := range c.Guards {
 		g.Release()
 	}
 	for _, x := range c.known {
-		if c.m.Status(x) == core.Active {
-			_ = c.m.Rollback(x)
+		if c.Manager.Status(x) == core.Active {
+			_ = c.Manager.Rollback(x)
 		}
 	}
 	for round := 0; sched.LocksHeld(); round++ {
 		if round == leakRounds {
 			panic(sched.Undecided("a lock is still held after all transactions have ended, although new transactions are not blocked: look for a missing Unlock"))
 		}
-		x := c.m.Begin()
-		c.m.Snapshot(x)
+		x := c.Manager.Begin()
+		c.Manager.Snapshot(x)
 		if round < leakRounds/2 {
-			_ = c.m.Commit(x)
+			_ = c.Manager.Commit(x)
 		} else {
-			_ = c.m.Rollback(x)
+			_ = c.Manager.Rollback(x)
 		}
 	}
 }

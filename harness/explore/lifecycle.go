@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
@@ -43,12 +44,12 @@ func closeManager(m core.Manager) bool {
 // lacks returns what the managers would need to run s.
 func (m specimen) lacks(s *script) []string {
 	lacks := m.have.lacks(s.needs)
-	if m.sessionsOnly {
+	if m.SessionsOnly {
 		if lacks = m.have.lacks(s.needs & knowsCSNs); !s.onlySessions() {
 			lacks = []string{format.PlainCalls}
 		}
 	}
-	if s.mostOpen() > m.maxOpen || m.sessionsOnly && s.exceedsSlots(m.maxOpen) {
+	if s.mostOpen() > m.maxOpen || m.SessionsOnly && s.exceedsSlots(m.maxOpen) {
 		lacks = append(lacks, fmt.Sprintf("room for more than %d open transactions", m.maxOpen))
 	}
 	return lacks
@@ -63,22 +64,22 @@ func (s *script) mostOpen() (most int) {
 	for i, st := range steps {
 		if i == end {
 			for _, done := range steps[:end] {
-				if done.via.session != "" && (done.op == opCommit || done.op == opRollback) {
+				if done.via.session != "" && (done.Op == follow.Commit || done.Op == follow.Rollback) {
 					delete(open, done.args[0].v)
 				}
 			}
 		}
 		switch alone := i < len(s.setup) || i >= end; {
-		case st.op.allocates():
+		case st.Op.Allocates():
 			if previous, ok := latest[st.via.session]; ok && st.via.session != "" {
 				delete(open, previous)
 			}
-			latest[st.via.session] = st.dst
+			latest[st.via.session] = st.Dst
 			most = max(most, len(open)+1)
-			if st.op == opBegin || !alone {
-				open[st.dst] = true
+			if st.Op == follow.Begin || !alone {
+				open[st.Dst] = true
 			}
-		case alone && (st.op == opRollback || st.op == opCommit && s.needs&serializes == 0):
+		case alone && (st.Op == follow.Rollback || st.Op == follow.Commit && s.needs&serializes == 0):
 			delete(open, st.args[0].v)
 		}
 	}
@@ -92,11 +93,11 @@ func Operations(open func() core.Manager) (names []string, err error) {
 	m, err := examineNew(open)
 	for op, o := range operations {
 		supported := o.needs&^m.have == 0
-		if m.sessionsOnly && o.needs&knowsCSNs == 0 {
-			supported = slices.Contains(sessionsOnlyOps, opcode(op))
+		if m.SessionsOnly && o.needs&knowsCSNs == 0 {
+			supported = slices.Contains(sessionsOnlyOps, follow.Op(op))
 		}
 		if supported {
-			names = append(names, o.name)
+			names = append(names, operationNames[op])
 		}
 	}
 	return names, err

@@ -116,12 +116,12 @@ func (s *script) without(n int) *script {
 			i++
 			drop := i == n
 			for a := range st.args {
-				drop = drop || operations[st.op].takes(a) != key && st.args[a].v >= 0 && gone[st.args[a].v]
+				drop = drop || operations[st.Op].takes(a) != key && st.args[a].v >= 0 && gone[st.args[a].v]
 			}
 			if !drop {
 				texts = append(texts, s.text(st))
-			} else if st.dst >= 0 {
-				gone[st.dst] = true
+			} else if st.Dst >= 0 {
+				gone[st.Dst] = true
 			}
 		}
 		return strings.Join(texts, " ")

@@ -1,108 +1,59 @@
 package explore
 
 import (
-	"slices"
-
 	"xidlab/core"
 	"xidlab/internal/calllog"
+	"xidlab/internal/follow"
 )
 
-// An opcode is an operation of the notation.
-type opcode byte
-
-const (
-	opBegin opcode = iota
-	opAllocateCommitted
-	opCommit
-	opRollback
-	opCommitGroup
-	opSnapshot
-	opWithOwner
-	opIncludes
-	opScan
-	opInProgress
-	opStatus
-	opOldestActive
-	opPeekNext
-	opRetain
-	opRetainSnapshot
-	opRelease
-	opOldestRequired
-	opPin
-	opUnpin
-	opPinCount
-	opOldestPinned
-	opPruneAborted
-	opObserveCommitted
-	opCheckpointExcluded
-	opCheckpointProjection
-	opReservesUniqueKey
-	opInsert
-	opDelete
-	opBeginSerializable
-	opRecordRead
-	opRecordCollectionRead
-	opRecordVaultRead
-	opWouldBeDangerous
-	opCommitSerializable
-	opCommitCSN
-	opOldestCSN
-	opGuardCSNs
-	opcodes
-)
-
-// An operation is what the notation knows of an opcode. Its arguments are given
+// An operation is what the notation knows of a [follow.Op]. Its arguments are given
 // by sorts, a letter each; "?" makes the one before optional, "*" says that any
 // number of the one before may follow.
 type operation struct {
-	name  string
 	args  string
 	gives sort // of its answer, 0 if it gets no name
 	needs capability
 }
 
-var operations = [opcodes]operation{
-	opBegin:                {"Begin", "", xid, 0},
-	opAllocateCommitted:    {"AllocateCommitted", "", xid, 0},
-	opCommit:               {"Commit", "x", 0, 0},
-	opRollback:             {"Rollback", "x", 0, 0},
-	opCommitGroup:          {"CommitGroup", "x*", 0, groups},
-	opSnapshot:             {"Snapshot", "x?", snapshot, 0},
-	opWithOwner:            {"WithOwner", "sx", snapshot, 0},
-	opIncludes:             {"Includes", "sx", 0, 0},
-	opScan:                 {"Scan", "sx", 0, 0},
-	opInProgress:           {"InProgress", "s", 0, 0},
-	opStatus:               {"Status", "x", 0, 0},
-	opOldestActive:         {"OldestActive", "", 0, 0},
-	opPeekNext:             {"PeekNext", "", xid, 0},
-	opRetain:               {"Retain", "x?", guard, retains},
-	opRetainSnapshot:       {"RetainSnapshot", "s", guard, retains},
-	opRelease:              {"Release", "g", 0, retains},
-	opOldestRequired:       {"OldestRequired", "", 0, retains},
-	opPin:                  {"Pin", "x", 0, pins},
-	opUnpin:                {"Unpin", "x", 0, pins},
-	opPinCount:             {"PinCount", "x", 0, pins},
-	opOldestPinned:         {"OldestPinned", "", 0, pins},
-	opPruneAborted:         {"PruneAborted", "x?", 0, prunes},
-	opObserveCommitted:     {"ObserveCommitted", "x", 0, recovers},
-	opCheckpointExcluded:   {"CheckpointExcluded", "", 0, checkpoints},
-	opCheckpointProjection: {"CheckpointProjection", "", 0, checkpoints | retains},
-	opReservesUniqueKey:    {"ReservesUniqueKey", "xxx*", 0, reserves},
-	opInsert:               {"Insert", "kx", 0, reserves},
-	opDelete:               {"Delete", "kx", 0, reserves},
-	opBeginSerializable:    {"BeginSerializable", "x", snapshot, serializes},
-	opRecordRead:           {"RecordRead", "xr", 0, serializes},
-	opRecordCollectionRead: {"RecordCollectionRead", "xc", 0, serializes},
-	opRecordVaultRead:      {"RecordVaultRead", "xv", 0, serializes},
-	opWouldBeDangerous:     {"WouldBeDangerous", "xw*", 0, serializes},
-	opCommitSerializable:   {"CommitSerializable", "xm*", 0, serializes},
-	opCommitCSN:            {"CommitCSN", "x", 0, tellsCSNs},
-	opOldestCSN:            {"OldestCSN", "", 0, tellsCSNs},
-	opGuardCSNs:            {"GuardCSNs", "", 0, listsGuards},
+var operations = [follow.Ops]operation{
+	follow.Begin:                {"", xid, 0},
+	follow.AllocateCommitted:    {"", xid, 0},
+	follow.Commit:               {"x", 0, 0},
+	follow.Rollback:             {"x", 0, 0},
+	follow.CommitGroup:          {"x*", 0, groups},
+	follow.Snapshot:             {"x?", snapshot, 0},
+	follow.WithOwner:            {"sx", snapshot, 0},
+	follow.Includes:             {"sx", 0, 0},
+	follow.Scan:                 {"sx", 0, 0},
+	follow.InProgress:           {"s", 0, 0},
+	follow.Status:               {"x", 0, 0},
+	follow.OldestActive:         {"", 0, 0},
+	follow.PeekNext:             {"", xid, 0},
+	follow.Retain:               {"x?", guard, retains},
+	follow.RetainSnapshot:       {"s", guard, retains},
+	follow.Release:              {"g", 0, retains},
+	follow.OldestRequired:       {"", 0, retains},
+	follow.Pin:                  {"x", 0, pins},
+	follow.Unpin:                {"x", 0, pins},
+	follow.PinCount:             {"x", 0, pins},
+	follow.OldestPinned:         {"", 0, pins},
+	follow.PruneAborted:         {"x?", 0, prunes},
+	follow.ObserveCommitted:     {"x", 0, recovers},
+	follow.CheckpointExcluded:   {"", 0, checkpoints},
+	follow.CheckpointProjection: {"", 0, checkpoints | retains},
+	follow.ReservesUniqueKey:    {"xxx*", 0, reserves},
+	follow.Insert:               {"kx", 0, reserves},
+	follow.Delete:               {"kx", 0, reserves},
+	follow.BeginSerializable:    {"x", snapshot, serializes},
+	follow.RecordRead:           {"xr", 0, serializes},
+	follow.RecordCollectionRead: {"xc", 0, serializes},
+	follow.RecordVaultRead:      {"xv", 0, serializes},
+	follow.WouldBeDangerous:     {"xw*", 0, serializes},
+	follow.CommitSerializable:   {"xm*", 0, serializes},
+	follow.CommitCSN:            {"x", 0, tellsCSNs},
+	follow.OldestCSN:            {"", 0, tellsCSNs},
+	follow.GuardCSNs:            {"", 0, listsGuards},
 }
-
-// isHorizon reports whether the answer depends on whether anything else runs.
-func (o opcode) isHorizon() bool { return o == opOldestRequired || o == opCheckpointProjection }
 
 // takes returns the sort of argument i.
 func (o *operation) takes(i int) sort { return sort(o.args[min(i, len(o.letters())-1)]) }
@@ -155,28 +106,13 @@ var capabilityNames = []string{
 
 // traits are what the managers of an exploration have in common.
 type traits struct {
-	ordered   bool
-	collapses bool
-	lags      bool
-	have      capability
-
-	sessionsOnly bool
-	engine       bool // it adapts an engine of package core/timestamp or core/xids
-}
-
-// had returns set without what a manager that is not ordered had set aside and
-// nobody has ever got: of that the contract says little.
-func (t traits) had(set core.XidSet, known []core.Xid) core.XidSet {
-	if t.ordered {
-		return set
-	}
-	return slices.DeleteFunc(slices.Clone(set), func(x core.Xid) bool { return !slices.Contains(known, x) })
+	follow.Traits
+	have   capability
+	engine bool // it adapts an engine of package core/timestamp or core/xids
 }
 
 func traitsOf(m core.Manager) traits {
-	_, only := core.AsSessionsOnly(m)
-	engine := calllog.Of(m) != nil
-	return traits{m.Ordered(), core.Collapses(m), core.HorizonLags(m), capabilitiesOf(m), only, engine}
+	return traits{follow.TraitsOf(m), capabilitiesOf(m), calllog.Of(m) != nil}
 }
 
 func capabilitiesOf(m core.Manager) (c capability) {

@@ -9,6 +9,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
+	"xidlab/internal/follow"
 	"xidlab/internal/test/testsize"
 )
 
@@ -159,31 +160,31 @@ func (h *made) run(order []int) {
 func (h *made) spoil(rng *rand.Rand) {
 	p := rng.IntN(len(h.c.threads))
 	a := &h.c.threads[p]
-	if h.c.stepsOfThreads()[p].op == opOldestRequired && rng.IntN(4) > 0 {
-		a.x, a.yes = 1, true // perhaps too small, perhaps only late
+	if h.c.stepsOfThreads()[p].Op == follow.OldestRequired && rng.IntN(4) > 0 {
+		a.X, a.Yes = 1, true // perhaps too small, perhaps only late
 		return
 	}
-	if h.c.stepsOfThreads()[p].op == opCommitSerializable && rng.IntN(2) == 0 {
-		x := h.c.xid(h.c.stepsOfThreads()[p], h.c.xids, 0)
-		if a.why == nil {
-			a.refused, a.why = refusal{kind: serialization}, &core.SerializationError{Xid: x, In: 3 - x, Pivot: x, Out: 3 - x}
+	if h.c.stepsOfThreads()[p].Op == follow.CommitSerializable && rng.IntN(2) == 0 {
+		x := h.c.stepsOfThreads()[p].with(h.c.xids).Xid()
+		if a.Why == nil {
+			a.Refused, a.Why = follow.Refusal{Kind: follow.Serialization}, &core.SerializationError{Xid: x, In: 3 - x, Pivot: x, Out: 3 - x}
 		} else {
-			a.refused, a.why = refusal{}, nil
+			a.Refused, a.Why = follow.Refusal{}, nil
 		}
 		return
 	}
 	switch rng.IntN(5) {
 	case 0:
-		a.yes = !a.yes
+		a.Yes = !a.Yes
 	case 1:
-		a.x += core.Xid(rng.IntN(3)) - 1
+		a.X += core.Xid(rng.IntN(3)) - 1
 	case 2:
-		a.status = core.Status(rng.IntN(5))
+		a.Status = core.Status(rng.IntN(5))
 	case 3:
-		if len(a.set) > 0 {
-			a.set = slices.Delete(slices.Clone(a.set), 0, 1)
+		if len(a.Set) > 0 {
+			a.Set = slices.Delete(slices.Clone(a.Set), 0, 1)
 		} else {
-			a.set = core.XidSet{1}
+			a.Set = core.XidSet{1}
 		}
 	case 4:
 		if len(h.c.final) > 0 {
@@ -281,19 +282,20 @@ func (h *made) someSequence(precedes [][]bool, alone []bool) bool {
 	steps := h.c.stepsOfThreads()
 	var path []int // operations; one with two phases occurs twice
 	var try func() bool
-	follow := func(end bool) bool {
-		f := newFollower(h.c.script, h.c.traits, h.c.xids, h.c.known)
-		if !f.sequence(h.c.script.setup, h.c.setup, h.c.setupNext) {
+	j := newJudge(h.c)
+	allowed := func(end bool) bool {
+		f, ok := j.begin(false)
+		if !ok {
 			return false
 		}
 		count := make([]int, len(steps))
 		for _, p := range path {
-			if !f.step(steps[p], &h.c.threads[p], h.c.phases(steps[p].op)[count[p]], alone[p]) {
+			if !f.Step(steps[p].with(j.xids), &h.c.threads[p], h.c.Phases(steps[p].Op)[count[p]], alone[p]) {
 				return false
 			}
 			count[p]++
 		}
-		return !end || f.sequence(h.c.script.end, h.c.end, h.c.endNext) && f.ends(h.c.final)
+		return !end || j.ending(f)
 	}
 	times := func(p int) (n int) {
 		for _, q := range path {
@@ -306,24 +308,24 @@ func (h *made) someSequence(precedes [][]bool, alone []bool) bool {
 	try = func() bool {
 		complete := true
 		for p := range steps {
-			if times(p) == len(h.c.phases(steps[p].op)) {
+			if times(p) == len(h.c.Phases(steps[p].Op)) {
 				continue
 			}
 			complete = false
 			ready := true
 			for q := range steps {
-				ready = ready && (!precedes[q][p] || times(q) == len(h.c.phases(steps[q].op)))
+				ready = ready && (!precedes[q][p] || times(q) == len(h.c.Phases(steps[q].Op)))
 			}
 			if !ready {
 				continue
 			}
 			path = append(path, p)
-			if follow(false) && try() {
+			if allowed(false) && try() {
 				return true
 			}
 			path = path[:len(path)-1]
 		}
-		return complete && follow(true)
+		return complete && allowed(true)
 	}
 	return try()
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 )
 
 const (
@@ -119,53 +120,40 @@ func (p *parser) step(word string, args []string) (step, error) {
 		if !known || !isName(session) {
 			return step{}, fmt.Errorf("%q is not an operation of a session: want a name, a dot, and Begin, Commit, Rollback, Retain, Release or Close", opName)
 		}
-		via, opName = route{session, method == "Close"}, operations[op].name
+		via, opName = route{session, method == "Close"}, op.String()
 	}
-	i := slices.IndexFunc(operations[:], func(o operation) bool { return o.name == opName })
+	i := slices.Index(operationNames, opName)
 	if i < 0 {
-		return step{}, fmt.Errorf("%q is not an operation; the operations are %s", opName, operationNames())
+		return step{}, fmt.Errorf("%q is not an operation; the operations are %s", opName, strings.Join(operationNames, ", "))
 	}
 	o := &operations[i]
-	st := step{op: opcode(i), dst: -1, via: via}
+	st := step{Call: follow.Call{Op: follow.Op(i), Dst: -1}, via: via}
 	if least, most := o.arity(); len(args) < least || len(args) > most {
-		return step{}, fmt.Errorf("%s has %d arguments, want %s", o.name, len(args), amount(least, most))
+		return step{}, fmt.Errorf("%s has %d arguments, want %s", st.Op, len(args), amount(least, most))
 	}
 	for i, text := range args {
 		a, err := p.arg(text, o.takes(i))
 		if err != nil {
-			return step{}, fmt.Errorf("argument %d of %s: %w", i+1, o.name, err)
+			return step{}, fmt.Errorf("argument %d of %s: %w", i+1, st.Op, err)
 		}
-		st.args = append(st.args, a)
+		st.add(a, o.takes(i))
 	}
 	p.needs |= o.needs
 	switch {
 	case named && o.gives == 0:
-		return step{}, fmt.Errorf("the result of %s cannot be named: write %s, not %s", o.name, opName, word)
+		return step{}, fmt.Errorf("the result of %s cannot be named: write %s, not %s", st.Op, opName, word)
 	case named && !isName(name):
 		return step{}, fmt.Errorf("%q is not a valid name: want a letter, then letters and digits", name)
 	case named && slices.ContainsFunc(p.vars, func(v variable) bool { return v.name == name }):
 		return step{}, fmt.Errorf("%q names two results", name)
 	case o.gives != 0:
-		st.dst = len(p.vars)
-		p.vars = append(p.vars, variable{name, o.gives, p.owner(&st)})
+		st.Dst = len(p.vars)
+		p.vars = append(p.vars, variable{name, o.gives})
 		if named {
-			p.scope[name] = st.dst
+			p.scope[name] = st.Dst
 		}
 	}
 	return st, nil
-}
-
-// owner returns the owner of the snapshot that st gives.
-func (p *parser) owner(st *step) arg {
-	switch {
-	case st.op == opWithOwner:
-		return st.args[1]
-	case st.op == opRetainSnapshot:
-		return p.vars[st.args[0].v].owner
-	case (st.op == opSnapshot || st.op == opRetain || st.op == opBeginSerializable) && len(st.args) > 0:
-		return st.args[0]
-	}
-	return arg{v: -1}
 }
 
 func (p *parser) arg(text string, want sort) (arg, error) {
@@ -239,10 +227,9 @@ func amount(least, most int) string {
 	return fmt.Sprintf("%d or %d", least, most)
 }
 
-func operationNames() string {
-	var names []string
-	for _, o := range operations {
-		names = append(names, o.name)
+var operationNames = func() (names []string) {
+	for op := range follow.Ops {
+		names = append(names, op.String())
 	}
-	return strings.Join(names, ", ")
-}
+	return names
+}()

@@ -1,11 +1,10 @@
 package explore
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 )
 
 // A Program is a small client of a manager, in three parts: a sequential setup, concurrent threads, and a
@@ -97,9 +96,8 @@ type script struct {
 
 // A variable holds the answer of one operation.
 type variable struct {
-	name  string // "" if only the explorer asks about it
-	sort  sort
-	owner arg // of a snapshot or guard
+	name string // "" if only the explorer asks about it
+	sort sort
 }
 
 // A sort is a type of the notation.
@@ -130,12 +128,20 @@ func (s sort) String() string {
 	return "key"
 }
 
-// A step is one operation of a script.
+// A step is one operation of a script. The slots of its call are variables, and Dst is -1 if it sets none.
 type step struct {
-	op   opcode
-	args []arg
-	dst  int // the variable that gets the answer, or -1
-	via  route
+	follow.Call
+	args    []arg
+	xidArgs []arg // those that are transactions
+	via     route
+}
+
+// with returns the call of st if the variables have the values xs. The result is valid until the next use of st.
+func (st *step) with(xs []core.Xid) *follow.Call {
+	for i, a := range st.xidArgs {
+		st.Xids[i] = a.xid(xs)
+	}
+	return &st.Call
 }
 
 // An arg is a variable, a unique key, an Xid, or something to read or write.
@@ -145,56 +151,11 @@ type arg struct {
 	key any      // a core.RowKey, a core.VaultKey, a collection; or nil
 }
 
-// xid returns argument i, None if there is none. The variables have values xs.
-func (s *script) xid(st *step, xs []core.Xid, i int) core.Xid {
-	if i >= len(st.args) {
-		return core.None
-	}
-	return st.args[i].xid(xs)
-}
-
 func (a arg) xid(xs []core.Xid) core.Xid {
 	if a.v >= 0 {
 		return xs[a.v]
 	}
 	return a.x
-}
-
-// xidsFrom returns the arguments from i on.
-func (s *script) xidsFrom(st *step, xs []core.Xid, i int) []core.Xid {
-	list := make([]core.Xid, 0, len(st.args)-i)
-	for ; i < len(st.args); i++ {
-		list = append(list, s.xid(st, xs, i))
-	}
-	return list
-}
-
-// below returns the bound of a PruneAborted.
-func (s *script) below(st *step, xs []core.Xid) core.Xid {
-	if len(st.args) == 0 {
-		return core.MaxXid
-	}
-	return s.xid(st, xs, 0)
-}
-
-// contents returns which of known are in v's snapshot, its owner aside, who may
-// roll back; false if it can no longer be asked.
-func (s *script) contents(v int, snap core.Snapshot, xs, known []core.Xid) (in core.XidSet, ok bool) {
-	owner := s.vars[v].owner.xid(xs)
-	for _, x := range known {
-		if x == owner {
-			continue
-		}
-		yes, err := snap.Lookup(x)
-		if err != nil {
-			return nil, false
-		}
-		if yes {
-			in = append(in, x)
-		}
-	}
-	slices.Sort(in)
-	return in, true
 }
 
 // stepsOfThreads returns the operations of the threads, by number.
@@ -246,8 +207,8 @@ func (s *script) sequence(steps []step) string {
 
 // text returns a step in the notation, with its name.
 func (s *script) text(st *step) string {
-	if st.dst >= 0 && s.vars[st.dst].name != "" {
-		return s.vars[st.dst].name + "=" + s.call(st)
+	if st.Dst >= 0 && s.vars[st.Dst].name != "" {
+		return s.vars[st.Dst].name + "=" + s.call(st)
 	}
 	return s.call(st)
 }
@@ -262,33 +223,13 @@ func (s *script) call(st *step) string {
 		switch {
 		case a.key != nil:
 			args[i] = keyText(a.key)
-		case operations[st.op].takes(i) == key:
+		case operations[st.Op].takes(i) == key:
 			args[i] = s.keys[a.v]
 		case a.v >= 0:
 			args[i] = s.vars[a.v].name
 		default:
-			args[i] = nameXid(a.x)
+			args[i] = follow.Name(a.x)
 		}
 	}
 	return st.opName() + "(" + strings.Join(args, ", ") + ")"
-}
-
-func nameXid(x core.Xid) string {
-	switch {
-	case x == core.None:
-		return "None"
-	case x == core.MaxXid:
-		return "MaxXid"
-	case x > core.MaxXid:
-		return fmt.Sprintf("MaxXid+%d", uint64(x-core.MaxXid))
-	}
-	return fmt.Sprint(uint64(x))
-}
-
-func nameXids(xs []core.Xid) string {
-	texts := make([]string, len(xs))
-	for i, x := range xs {
-		texts[i] = nameXid(x)
-	}
-	return "{" + strings.Join(texts, " ") + "}"
 }

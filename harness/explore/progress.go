@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/sched"
 )
 
@@ -62,11 +63,11 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 	if err := s.checkVisible(m); err != nil {
 		return nil, err
 	}
-	g := &progress{c: newClient(s, open), ops: map[opcode]*OpProgress{}, most: executions, complete: true}
+	g := &progress{c: newClient(s, open), ops: map[follow.Op]*OpProgress{}, most: executions, complete: true}
 	for _, st := range s.stepsOfThreads() {
-		if st.op != opInsert && st.op != opDelete { // the client's own, with a lock
-			name := operations[st.op].name
-			g.ops[st.op] = &OpProgress{Program: p.Name, Op: name, Measured: name == p.Measures, Rounds: p.Rounds}
+		if st.Op != follow.Insert && st.Op != follow.Delete { // the client's own, with a lock
+			name := st.Op.String()
+			g.ops[st.Op] = &OpProgress{Program: p.Name, Op: name, Measured: name == p.Measures, Rounds: p.Rounds}
 		}
 	}
 	longest := g.search(ctx, nil)
@@ -80,7 +81,7 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 		}
 	}
 	var list []OpProgress
-	for op := range opcodes {
+	for op := range follow.Ops {
 		if o := g.ops[op]; o != nil && (g.returned[op] || o.Blocked != "") {
 			o.Executions, o.Complete = g.executions, g.complete
 			list = append(list, *o)
@@ -91,9 +92,9 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 
 type progress struct {
 	c          *client
-	ops        map[opcode]*OpProgress
-	returned   [opcodes]bool // in some execution; a failure may end them all earlier
-	most       int           // executions of one search
+	ops        map[follow.Op]*OpProgress
+	returned   [follow.Ops]bool // in some execution; a failure may end them all earlier
+	most       int              // executions of one search
 	executions int
 	complete   bool
 	buf        []sched.Op
@@ -118,7 +119,7 @@ func (g *progress) search(ctx context.Context, suspend *sched.Suspension) []int 
 	longest := make([]int, len(g.c.script.threads))
 	steps := g.c.stepsOfThreads()
 	type stuck struct {
-		op       opcode
+		op       follow.Op
 		schedule sched.Schedule
 	}
 	var found []stuck
@@ -140,16 +141,16 @@ func (g *progress) search(ctx context.Context, suspend *sched.Suspension) []int 
 		}
 		g.buf = x.Ops(g.buf[:0])
 		for i, op := range g.buf {
-			if o := g.ops[steps[i].op]; o != nil && op.Returned {
+			if o := g.ops[steps[i].Op]; o != nil && op.Returned {
 				o.Steps = max(o.Steps, op.Steps)
-				g.returned[steps[i].op] = true
+				g.returned[steps[i].Op] = true
 			}
 		}
 		if f := x.Failure(); f != nil && suspend != nil {
 			for _, op := range stuckIn(f) {
-				if o := g.ops[steps[op].op]; o != nil && o.Blocked == "" {
+				if o := g.ops[steps[op].Op]; o != nil && o.Blocked == "" {
 					o.Blocked = f.Error()
-					found = append(found, stuck{steps[op].op, x.Schedule()})
+					found = append(found, stuck{steps[op].Op, x.Schedule()})
 				}
 			}
 		}
@@ -187,7 +188,7 @@ func stuckIn(f *sched.Failure) (ops []int) {
 }
 
 // explain says on what op waits in an execution, and who holds that.
-func (g *progress) explain(op opcode, schedule sched.Schedule, suspend *sched.Suspension) (on, how string) {
+func (g *progress) explain(op follow.Op, schedule sched.Schedule, suspend *sched.Suspension) (on, how string) {
 	x := sched.Replay(g.c.start, schedule, suspend)
 	f := x.Failure()
 	if f == nil {
@@ -200,7 +201,7 @@ func (g *progress) explain(op opcode, schedule sched.Schedule, suspend *sched.Su
 		return unnumbered(last.Object), "it spins on " + last.Where
 	}
 	for _, w := range f.Waiting {
-		if w.Op < 0 || steps[w.Op].op != op {
+		if w.Op < 0 || steps[w.Op].Op != op {
 			continue
 		}
 		how = w.For
@@ -208,7 +209,7 @@ func (g *progress) explain(op opcode, schedule sched.Schedule, suspend *sched.Su
 		for i, e := range slices.Backward(events) {
 			if e.Thread == w.Holder && e.Object == w.Object {
 				if e.Op >= 0 {
-					how += ", held by " + operations[steps[e.Op].op].name
+					how += ", held by " + steps[e.Op].Op.String()
 				}
 				if where := events[i].Where; where != "" {
 					how += ": " + where
@@ -309,8 +310,8 @@ func WriteProgress(w io.Writer, managers []string, of map[string][]OpProgress) e
 	var waits []wait
 	waiting := map[wait][]string{} // the operations
 	example := map[wait]string{}
-	for op := range opcodes {
-		name := operations[op].name
+	for op := range follow.Ops {
+		name := op.String()
 		row := []string{name}
 		unknown := true
 		for _, m := range managers {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/horizon"
 )
 
@@ -18,10 +19,8 @@ type questions struct {
 	words []uint64
 
 	// For the specification, which follows where a manager may choose.
-	follow  []uint64
-	may     func(core.Snapshot) bool  // whether it may no longer know
-	horizon func(core.Xid)            // if not nil, is told the manager's horizon before it is asked for its own
-	lagged  func(core.Xid, bool) bool // if not nil, reports whether the manager's horizon is allowed
+	got []uint64 // the manager's words
+	f   *follow.Follower
 
 	explain bool
 	names   []string // of the words, if explain is on
@@ -51,7 +50,7 @@ func (q *questions) put(word uint64, name string, xs ...core.Xid) {
 			} else {
 				name += ", "
 			}
-			name += nameXid(x)
+			name += follow.Name(x)
 		}
 		if len(xs) > 0 {
 			name += ")"
@@ -64,7 +63,28 @@ func (q *questions) put(word uint64, name string, xs ...core.Xid) {
 // it no longer knows, and was allowed to.
 func (q *questions) refused(s core.Snapshot) bool {
 	i := len(q.words)
-	return q.may != nil && i < len(q.follow) && q.follow[i] == wordTooOld && q.may(s)
+	return i < len(q.got) && q.got[i] == wordTooOld && q.f.MayForget(s)
+}
+
+// finalAnswers reports whether the specification gives the manager's answers to the final questions.
+func (j *judge) finalAnswers(f *follow.Follower) bool {
+	if f.Asked {
+		return true
+	}
+	if !f.Bound(core.Xid(j.final[0])) {
+		return false
+	}
+	q := questions{got: j.final, f: f, explain: f.Explain}
+	q.ask(f.Spec, j.traits, j.vars, f.Snaps, f.Guards, j.known)
+	same := 0
+	for same < min(len(q.words), len(q.got)) && q.words[same] == q.got[same] {
+		same++
+	}
+	if same == len(q.words) && same == len(q.got) {
+		return true
+	}
+	f.Reason = q.difference(same)
+	return false
 }
 
 // ask asks m everything that managers like those explored can be asked.
@@ -88,7 +108,7 @@ func (q *questions) ask(m core.Manager, of traits, vars []variable, snaps []core
 				name = "the unnamed snapshot"
 			}
 		}
-		q.snapshot(snaps[i], name, of.ordered, known, next)
+		q.snapshot(snaps[i], name, of.Ordered, known, next)
 	}
 	if of.have&pins != 0 {
 		p := m.(core.Pinner)
@@ -103,7 +123,7 @@ func (q *questions) ask(m core.Manager, of traits, vars []variable, snaps []core
 	if of.have&checkpoints != 0 {
 		bound, excluded := m.(core.Checkpointer).CheckpointExcluded()
 		q.put(uint64(bound), "the bound of CheckpointExcluded")
-		q.set(of.had(excluded, known), "CheckpointExcluded")
+		q.set(of.Certain(excluded, known), "CheckpointExcluded")
 	}
 	for i := range guards {
 		if vars[i].sort == guard {
@@ -126,7 +146,7 @@ func (q *questions) outcomes(m core.Manager, of traits, known []core.Xid, next c
 		q.put(uint64(m.Status(x)), "Status", x)
 	}
 	for _, x := range [...]core.Xid{next - 1, next} {
-		if !of.ordered && x < next && !slices.Contains(known, x) {
+		if !of.Ordered && x < next && !slices.Contains(known, x) {
 			continue // reserved, or given up
 		}
 		q.put(uint64(m.Status(x)), "Status", x)
@@ -140,7 +160,7 @@ func (q *questions) snapshot(s core.Snapshot, name string, ordered bool, known [
 	lookup := func(x core.Xid) {
 		what := ""
 		if q.explain {
-			what = fmt.Sprintf("%s includes %s", name, nameXid(x))
+			what = fmt.Sprintf("%s includes %s", name, follow.Name(x))
 		}
 		if q.refused(s) {
 			q.put(wordTooOld, what)
@@ -188,7 +208,7 @@ const (
 
 // difference says how the words differ from those that are followed, first at i.
 func (q *questions) difference(i int) string {
-	if !q.explain || i >= len(q.follow) {
+	if !q.explain || i >= min(len(q.got), len(q.words)) {
 		return "a result of the final checks is missing"
 	}
 	name := q.names[i]
@@ -198,12 +218,12 @@ func (q *questions) difference(i int) string {
 	what, member := strings.CutPrefix(name, memberOf)
 	what, size := strings.CutPrefix(what, sizeOf)
 	if !member && !size {
-		return fmt.Sprintf("%s %s is %s, want %s", q.when(i), name, wordText(name, q.follow[i]), wordText(name, q.words[i]))
+		return fmt.Sprintf("%s %s is %s, want %s", q.when(i), name, wordText(name, q.got[i]), wordText(name, q.words[i]))
 	}
 	for q.names[i] != sizeOf+what {
 		i--
 	}
-	return fmt.Sprintf("%s %s is %s, want %s", q.when(i), what, setText(q.follow[i:]), setText(q.words[i:]))
+	return fmt.Sprintf("%s %s is %s, want %s", q.when(i), what, setText(q.got[i:]), setText(q.words[i:]))
 }
 
 // when says at which point of the final checks word i was asked, such as "in the end, after Release(g),". It names each
@@ -220,9 +240,9 @@ func (q *questions) when(i int) string {
 
 // wrongHorizon is difference for a horizon.
 func (q *questions) wrongHorizon(i int) string {
-	got, exact := core.Xid(q.follow[i]), core.Xid(q.words[i])
-	fault := horizon.Fault(got, exact, q.follow[i+1] == truth(q.follow[i] < q.follow[0]), q.lagged != nil)
-	return fmt.Sprintf("%s OldestRequired is %s, want %s; %s", q.when(i), nameXid(got), nameXid(exact), fault)
+	got, exact := core.Xid(q.got[i]), core.Xid(q.words[i])
+	fault := horizon.Fault(got, exact, q.got[i+1] == truth(q.got[i] < q.got[0]), q.f.Lags)
+	return fmt.Sprintf("%s OldestRequired is %s, want %s; %s", q.when(i), follow.Name(got), follow.Name(exact), fault)
 }
 
 func setText(words []uint64) string {
@@ -233,7 +253,7 @@ func setText(words []uint64) string {
 	for i := uint64(1); i <= words[0]-wordOther && i < uint64(len(words)); i++ {
 		set = append(set, core.Xid(words[i]))
 	}
-	return nameXids(set)
+	return follow.Names(set)
 }
 
 func wordText(name string, word uint64) string {
@@ -251,24 +271,25 @@ func wordText(name string, word uint64) string {
 		}
 		return "an error that the contract does not define"
 	}
-	return nameXid(core.Xid(word))
+	return follow.Name(core.Xid(word))
 }
 
 func (q *questions) required(m core.Manager, of traits) {
-	if of.have&retains != 0 {
-		if i := len(q.words); q.horizon != nil && i < len(q.follow) {
-			q.horizon(core.Xid(q.follow[i]))
-		}
-		var h core.Xid
-		var ok bool
-		if i := len(q.words); q.lagged != nil && i+1 < len(q.follow) && q.lagged(core.Xid(q.follow[i]), q.follow[i+1] == yes) {
-			h, ok = core.Xid(q.follow[i]), q.follow[i+1] == yes
-		} else {
-			h, ok = m.(core.Retainer).OldestRequired()
-		}
-		q.put(uint64(h), "OldestRequired")
-		q.put(truth(ok), "OldestRequired, whether any xid is required")
+	if of.have&retains == 0 {
+		return
 	}
+	var h core.Xid
+	var ok, lagged bool
+	if i := len(q.words); i+1 < len(q.got) {
+		h, ok = core.Xid(q.got[i]), q.got[i+1] == yes
+		q.f.ExpectHorizon(h)
+		lagged = of.Lags && q.f.Spec.OldestRequiredAs(h, ok)
+	}
+	if !lagged {
+		h, ok = m.(core.Retainer).OldestRequired()
+	}
+	q.put(uint64(h), "OldestRequired")
+	q.put(truth(ok), "OldestRequired, whether any xid is required")
 }
 
 func lookupWord(ok bool, err error) uint64 {

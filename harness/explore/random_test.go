@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/internal/follow"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -25,16 +26,16 @@ func anyProgram(rng *rand.Rand) string {
 		sort sort
 	}
 	n := 0
-	few := make([]opcode, 3+rng.IntN(8)) // of which this program is made
+	few := make([]follow.Op, 3+rng.IntN(8)) // of which this program is made
 	for i := range few {
-		few[i] = opcode(rng.IntN(int(opcodes)))
+		few[i] = follow.Op(rng.IntN(int(follow.Ops)))
 	}
 	part := func(most int, scope *[]named) string {
 		var texts []string
 		for len(texts) < most {
 			op := few[rng.IntN(len(few))]
 			if rng.IntN(4) == 0 {
-				op = []opcode{opBegin, opAllocateCommitted, opSnapshot, opCommit}[rng.IntN(4)]
+				op = []follow.Op{follow.Begin, follow.AllocateCommitted, follow.Snapshot, follow.Commit}[rng.IntN(4)]
 			}
 			o := &operations[op]
 			if o.needs&serializes != 0 && rng.IntN(4) > 0 {
@@ -73,7 +74,7 @@ func anyProgram(rng *rand.Rand) string {
 			if !ok {
 				continue
 			}
-			text := o.name
+			text := op.String()
 			if o.gives != 0 {
 				name := fmt.Sprintf("%c%d", o.gives, n)
 				n++

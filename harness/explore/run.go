@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/sched"
 )
 
@@ -86,7 +87,7 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 	}
 	e := newExplorer(s, open)
 	found := e.search(ctx, cfg)
-	r.Stats, r.Histories, r.SkipsCatchUp = e.stats, e.histories, e.c.lags && !e.c.briefLag && !e.c.noVacuum
+	r.Stats, r.Histories, r.SkipsCatchUp = e.stats, e.histories, e.c.Lags && !e.c.briefLag && !e.c.noVacuum
 	if found != nil && e.c.checksLag {
 		again := newExplorer(s, ignoringLag(open))
 		cfg.MaxExecutions = min(cmp.Or(cfg.MaxExecutions, executionsAfterLag), executionsAfterLag)
@@ -150,7 +151,7 @@ func Replay(open func() core.Manager, p Program, schedule Schedule) (*Report, er
 	if err := s.checkVisible(m); err != nil {
 		return nil, err
 	}
-	if m.sessionsOnly && replay(context.Background(), ignoringLag(open), p, s, schedule).Failure != "" {
+	if m.SessionsOnly && replay(context.Background(), ignoringLag(open), p, s, schedule).Failure != "" {
 		open = ignoringLag(open)
 	}
 	r := replay(context.Background(), open, p, s, schedule)
@@ -315,14 +316,14 @@ func origins(x *sched.Execution, events []Event) (lines []string) {
 }
 
 // sequential lists those steps of the setup or the end that were called.
-func (c *client) sequential(s *script, steps []step, answers []answer) (ops []ReportOp) {
+func (c *client) sequential(s *script, steps []step, answers []follow.Answer) (ops []ReportOp) {
 	for i := range steps {
 		o := ReportOp{Text: s.text(&steps[i]), Called: true}
 		if c.reached == &steps[i] && !c.returned {
 			o.Failing = true
 			return append(ops, o)
 		}
-		o.Answer, o.Returned = answers[i].text(steps[i].op), true
+		o.Answer, o.Returned = answers[i].Text(steps[i].Op), true
 		if ops = append(ops, o); c.reached == &steps[i] {
 			break
 		}
@@ -333,7 +334,7 @@ func (c *client) sequential(s *script, steps []step, answers []answer) (ops []Re
 // answerOf returns the answer of operation i, or what it waits for.
 func (e *explorer) answerOf(x *sched.Execution, i int, op sched.Op) string {
 	if op.Returned {
-		return e.c.threads[i].text(e.c.stepsOfThreads()[i].op)
+		return e.c.threads[i].Text(e.c.stepsOfThreads()[i].Op)
 	}
 	if f := x.Failure(); f != nil {
 		for _, w := range f.Waiting {

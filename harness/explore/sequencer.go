@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/sched"
 )
 
@@ -13,18 +14,18 @@ import (
 // instead compared with the guards that are live in the end. The usual check covers what those guards include.
 
 func (c *client) commitCSN(s core.Session, st *step) core.Xid {
-	return core.Xid(core.SequencerOf(c.m).CommitCSN(s, c.xid(st, c.xids, 0)))
+	return core.Xid(core.SequencerOf(c.Manager).CommitCSN(s, st.with(c.xids).Xid()))
 }
 
 // listGuards puts the list into a.set, and the CSN from which all are possible into a.x.
-func (c *client) listGuards(a *answer) {
-	csns, from := core.GuardListerOf(c.m).GuardCSNs()
+func (c *client) listGuards(a *follow.Answer) {
+	csns, from := core.GuardListerOf(c.Manager).GuardCSNs()
 	listed := make([]core.Xid, len(csns))
 	for i, csn := range csns {
 		listed[i] = core.Xid(csn)
 	}
 	slices.Sort(listed)
-	a.x, a.set = core.Xid(from), slices.Compact(listed)
+	a.X, a.Set = core.Xid(from), slices.Compact(listed)
 }
 
 // checkCSNs panics if a result of CommitCSN, OldestCSN or GuardCSNs contradicts a guard.
@@ -32,24 +33,24 @@ func (c *client) checkCSNs() {
 	if c.needs&knowsCSNs == 0 {
 		return
 	}
-	c.eachAnswer(func(retain *step, a *answer) {
-		if operations[retain.op].gives == guard && a.refused.kind == noError && c.alwaysGuarded(retain) {
-			c.eachAnswer(func(st *step, a *answer) { c.checkCSN(retain, st, a) })
+	c.eachAnswer(func(retain *step, a *follow.Answer) {
+		if operations[retain.Op].gives == guard && a.OK() && c.alwaysGuarded(retain) {
+			c.eachAnswer(func(st *step, a *follow.Answer) { c.checkCSN(retain, st, a) })
 		}
 	})
 }
 
-func (c *client) checkCSN(retain, st *step, a *answer) {
-	csn, snap := uint64(a.x), c.snaps[retain.dst].WithOwner(core.None)
+func (c *client) checkCSN(retain, st *step, a *follow.Answer) {
+	csn, snap := uint64(a.X), c.Snaps[retain.Dst].WithOwner(core.None)
 	_, _, _, _, at := snap.Parts()
 	switch {
-	case st.op == opOldestCSN && csn > at:
+	case st.Op == follow.OldestCSN && csn > at:
 		panic(sched.Breach(fmt.Sprintf("OldestCSN returned %d, but the live guard of %s has the CSN %d",
 			csn, c.text(retain), at)))
-	case st.op == opGuardCSNs && csn > at && !slices.Contains(a.set, core.Xid(at)):
+	case st.Op == follow.GuardCSNs && csn > at && !slices.Contains(a.Set, core.Xid(at)):
 		panic(sched.Breach(fmt.Sprintf("GuardCSNs returned %s, but the live guard of %s has the CSN %d",
-			a.text(st.op), c.text(retain), at)))
-	case st.op == opCommitCSN && csn != 0 && snap.Includes(c.xid(st, c.xids, 0)) != (csn <= at):
+			a.Text(st.Op), c.text(retain), at)))
+	case st.Op == follow.CommitCSN && csn != 0 && snap.Includes(st.with(c.xids).Xid()) != (csn <= at):
 		panic(sched.Breach(fmt.Sprintf("%s returned %d, and the guard of %s has the CSN %d, but Includes is %v",
 			c.call(st), csn, c.text(retain), at, csn > at)))
 	}
@@ -58,16 +59,16 @@ func (c *client) checkCSN(retain, st *step, a *answer) {
 // alwaysGuarded reports whether the snapshot of a Retain or RetainSnapshot has a guard from its instant to the
 // end. For RetainSnapshot, it accepts only a guard of Retain that nothing but a later step of the same thread releases.
 func (s *script) alwaysGuarded(retain *step) bool {
-	original, fromRetain := retain.dst, false
-	if retain.op == opRetainSnapshot {
+	original, fromRetain := retain.Dst, false
+	if retain.Op == follow.RetainSnapshot {
 		original = retain.args[0].v
 	}
 	for _, steps := range slices.Concat([][]step{s.setup, s.end}, s.threads) {
 		copied := false
 		for i, st := range steps {
 			copied = copied || &steps[i] == retain
-			fromRetain = fromRetain || st.op == opRetain && st.dst == original
-			if st.op == opRelease && (st.args[0].v == retain.dst || st.args[0].v == original && !copied) {
+			fromRetain = fromRetain || st.Op == follow.Retain && st.Dst == original
+			if st.Op == follow.Release && (st.args[0].v == retain.Dst || st.args[0].v == original && !copied) {
 				return false
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/sched"
 )
 
@@ -17,20 +18,24 @@ func TestSerialAnswers(t *testing.T) {
 		many  = "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, a[3]) RecordRead(y, a[4]) CommitSerializable(x, a[2]); "
 		waits = "w=Begin x=Begin Rollback(w) BeginSerializable(x) PruneAborted; "
 	)
-	refuse := func(in, pivot, out core.Xid, inKey, outKey string) func(*answer, core.Xid) {
-		return func(a *answer, x core.Xid) {
-			*a = answer{refused: refusal{kind: serialization}, why: &core.SerializationError{Xid: x, In: in, Pivot: pivot, Out: out, InKey: inKey, OutKey: outKey}}
+	refuse := func(in, pivot, out core.Xid, inKey, outKey string) func(*follow.Answer, core.Xid) {
+		return func(a *follow.Answer, x core.Xid) {
+			*a = follow.Answer{Refused: follow.Refusal{Kind: follow.Serialization}, Why: &core.SerializationError{Xid: x, In: in, Pivot: pivot, Out: out, InKey: inKey, OutKey: outKey}}
 		}
 	}
-	accept := func(a *answer, _ core.Xid) { *a = answer{} }
-	say := func(yes bool) func(*answer, core.Xid) { return func(a *answer, _ core.Xid) { a.yes = yes } }
-	status := func(s core.Status) func(*answer, core.Xid) { return func(a *answer, _ core.Xid) { a.status = s } }
-	misuse := func(k errorKind, x core.Xid, s core.Status) func(*answer, core.Xid) {
-		return func(a *answer, _ core.Xid) { *a = answer{refused: refusal{k, x, s}} }
+	accept := func(a *follow.Answer, _ core.Xid) { *a = follow.Answer{} }
+	say := func(yes bool) func(*follow.Answer, core.Xid) {
+		return func(a *follow.Answer, _ core.Xid) { a.Yes = yes }
+	}
+	status := func(s core.Status) func(*follow.Answer, core.Xid) {
+		return func(a *follow.Answer, _ core.Xid) { a.Status = s }
+	}
+	misuse := func(k follow.ErrorKind, x core.Xid, s core.Status) func(*follow.Answer, core.Xid) {
+		return func(a *follow.Answer, _ core.Xid) { *a = follow.Answer{Refused: follow.Refusal{Kind: k, Xid: x, Status: s}} }
 	}
 	for _, c := range []struct {
 		what, text string
-		change     func(a *answer, x core.Xid)
+		change     func(a *follow.Answer, x core.Xid)
 		right      bool
 	}{
 		{"a refusal", skew + "CommitSerializable(y, a[1])", refuse(1, 2, 1, "a[1]", "a[2]"), true},
@@ -48,13 +53,13 @@ func TestSerialAnswers(t *testing.T) {
 		{"danger where there is none", skew + "WouldBeDangerous(y, a[3])", say(true), false},
 		{"danger where there may be", near + "WouldBeDangerous(p, a[1])", say(true), true},
 		{"none where there may be", near + "WouldBeDangerous(p, a[1])", say(false), true},
-		{"a whole scope is written", skew + "CommitSerializable(y, v[t/*])", misuse(wholeScope, 2, core.Active), true},
+		{"a whole scope is written", skew + "CommitSerializable(y, v[t/*])", misuse(follow.WholeScope, 2, core.Active), true},
 		{"a whole scope is written, and that is all right", skew + "CommitSerializable(y, v[t/*])", accept, false},
-		{"of two reasons the one", skew + "CommitSerializable(y, v[t/*], x)", misuse(wholeScope, 2, core.Active), true},
-		{"of two reasons the other", skew + "CommitSerializable(y, v[t/*], x)", misuse(notActive, 1, core.Committed), true},
-		{"a reason that is none", skew + "CommitSerializable(y, a[3])", misuse(wholeScope, 2, core.Active), false},
-		{"one that is not registered", skew + "CommitSerializable(x, a[1])", misuse(notRegistered, 1, core.Committed), true},
-		{"another's reason", skew + "CommitSerializable(x, a[1])", misuse(notRegistered, 2, core.Active), false},
+		{"of two reasons the one", skew + "CommitSerializable(y, v[t/*], x)", misuse(follow.WholeScope, 2, core.Active), true},
+		{"of two reasons the other", skew + "CommitSerializable(y, v[t/*], x)", misuse(follow.NotActive, 1, core.Committed), true},
+		{"a reason that is none", skew + "CommitSerializable(y, a[3])", misuse(follow.WholeScope, 2, core.Active), false},
+		{"one that is not registered", skew + "CommitSerializable(x, a[1])", misuse(follow.NotRegistered, 1, core.Committed), true},
+		{"another's reason", skew + "CommitSerializable(x, a[1])", misuse(follow.NotRegistered, 2, core.Active), false},
 		{"the protection ends with the transaction", waits + "Rollback(x) || Status(w)", status(core.Committed), true},
 		{"the protection ends a little later", waits + "Rollback(x) || Status(w)", status(core.Aborted), true},
 		{"the protection stays", waits + "Rollback(x) Status(w)", status(core.Aborted), false},
@@ -69,7 +74,7 @@ func TestSerialAnswers(t *testing.T) {
 		k.c.finish()
 		last := len(k.c.threads) - 1
 		st := s.stepsOfThreads()[last]
-		c.change(&k.c.threads[last], s.xid(st, k.c.xids, 0))
+		c.change(&k.c.threads[last], st.with(k.c.xids).Xid())
 		k.c.final = nil
 		j := newJudge(k.c)
 		k.intervals(x)
@@ -82,7 +87,7 @@ func TestSerialAnswers(t *testing.T) {
 			nodes = j.closure(nodes, calls, false, p)
 		}
 		if got := len(nodes) > 0; got != c.right {
-			t.Errorf("%s: %s -> %s: it may be so: %v, want %v", c.what, c.text, k.c.threads[last].text(st.op), got, c.right)
+			t.Errorf("%s: %s -> %s: it may be so: %v, want %v", c.what, c.text, k.c.threads[last].Text(st.Op), got, c.right)
 		}
 	}
 }

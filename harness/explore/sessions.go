@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/sched"
 )
 
@@ -15,9 +16,9 @@ import (
 // that these arguments are the ones that the session implies.
 
 // sessionOps are the operations of a session. Close is a Release that also closes the session.
-var sessionOps = map[string]opcode{
-	"Begin": opBegin, "Commit": opCommit, "Rollback": opRollback, "Retain": opRetain, "Release": opRelease, "Close": opRelease,
-	"CommitCSN": opCommitCSN,
+var sessionOps = map[string]follow.Op{
+	"Begin": follow.Begin, "Commit": follow.Commit, "Rollback": follow.Rollback, "Retain": follow.Retain, "Release": follow.Release, "Close": follow.Release,
+	"CommitCSN": follow.CommitCSN,
 }
 
 var errSessionMisuse = errors.New("misuse of a session")
@@ -34,9 +35,9 @@ func (st *step) opName() string {
 	case st.via.closes:
 		return st.via.session + ".Close"
 	case st.via.session != "":
-		return st.via.session + "." + operations[st.op].name
+		return st.via.session + "." + st.Op.String()
 	}
-	return operations[st.op].name
+	return st.Op.String()
 }
 
 // A sessionUse is what the text of a program shows about one session, at one step.
@@ -60,11 +61,11 @@ func (s *script) checkSessions() error {
 				arg = st.args[0].v
 			}
 			if name == "" {
-				if owner := owners[arg]; owner != "" && st.op == opRelease {
+				if owner := owners[arg]; owner != "" && st.Op == follow.Release {
 					return fmt.Errorf("%s: the guard belongs to a session; write %s.%[1]s", s.call(st), owner)
 				}
 				for _, u := range uses { // a plain Commit refuses a serializable transaction
-					ends := st.op == opRollback || st.op == opCommit && s.needs&serializes == 0
+					ends := st.Op == follow.Rollback || st.Op == follow.Commit && s.needs&serializes == 0
 					u.finished = u.finished || ends && arg >= 0 && arg == u.txn && (thread == 0 || thread == u.thread)
 				}
 				continue
@@ -72,15 +73,15 @@ func (s *script) checkSessions() error {
 			if uses[name] == nil {
 				uses[name] = &sessionUse{txn: -1, guard: -1}
 			}
-			if st.op == opRetain {
-				owners[st.dst] = name
+			if st.Op == follow.Retain {
+				owners[st.Dst] = name
 			}
 			if fault := uses[name].follow(st, arg, thread); fault != "" {
 				return fmt.Errorf("%s: session %s %s", s.call(st), name, fault)
 			}
 		}
 	}
-	if s.needs&serializes != 0 && slices.ContainsFunc(slices.Concat(parts...), func(st step) bool { return st.via.session != "" && st.op == opCommit }) {
+	if s.needs&serializes != 0 && slices.ContainsFunc(slices.Concat(parts...), func(st step) bool { return st.via.session != "" && st.Op == follow.Commit }) {
 		return errors.New("a session's Commit may be refused in a program with serializable transactions; use a plain Commit")
 	}
 	return nil
@@ -96,26 +97,26 @@ func (u *sessionUse) follow(st *step, arg, thread int) (fault string) {
 	}
 	u.thread = max(u.thread, thread)
 	open := u.txn >= 0 && !u.finished
-	switch st.op {
-	case opBegin:
+	switch st.Op {
+	case follow.Begin:
 		if open {
 			return "may still have a transaction; finish it first"
 		}
-		u.txn, u.finished = st.dst, false
-	case opCommit, opRollback:
+		u.txn, u.finished = st.Dst, false
+	case follow.Commit, follow.Rollback:
 		if arg < 0 || arg != u.txn {
 			return "can only finish the result of its latest Begin, and only once"
 		}
 		u.txn = -1
-	case opRetain:
+	case follow.Retain:
 		if u.guard >= 0 {
 			return "has a guard; release it first"
 		}
 		if len(st.args) > 0 && (arg < 0 || arg != u.txn) || len(st.args) == 0 && open {
 			return "makes its transaction the owner; pass that, or nothing if there is none"
 		}
-		u.guard = st.dst
-	case opRelease:
+		u.guard = st.Dst
+	case follow.Release:
 		if arg != u.guard {
 			return "can only release the result of its latest Retain, and only once"
 		}
@@ -128,33 +129,32 @@ func (u *sessionUse) follow(st *step, arg, thread int) (fault string) {
 }
 
 // doInSession runs a step that goes through a session, which it opens at its first use.
-func (c *client) doInSession(st *step, a *answer) {
+func (c *client) doInSession(st *step, a *follow.Answer) {
 	s := c.opened[st.via.session]
 	if s == nil {
-		s = core.Open(c.m)
+		s = core.Open(c.Manager)
 		c.opened[st.via.session] = s
 	}
 	var err error
-	switch st.op {
-	case opBegin:
-		a.x, err = s.Begin()
-		c.xids[st.dst] = a.x
-	case opCommit:
-		a.refused = refusalOf(s.Commit())
-	case opCommitCSN:
-		a.x = c.commitCSN(s, st)
-	case opRollback:
-		a.refused = refusalOf(s.Rollback())
-	case opRetain:
+	switch st.Op {
+	case follow.Begin:
+		a.X, err = s.Begin()
+	case follow.Commit:
+		a.Refuse(s.Commit())
+	case follow.CommitCSN:
+		a.X = c.commitCSN(s, st)
+	case follow.Rollback:
+		a.Refuse(s.Rollback())
+	case follow.Retain:
 		var snap core.Snapshot
 		if snap, err = s.Retain(); err == nil {
-			c.hold(st, a, core.NewGuard(snap, &sessionGuard{s}, 0))
+			c.Hold(&st.Call, a, core.NewGuard(snap, &sessionGuard{s}, 0))
 		}
-	case opRelease:
+	case follow.Release:
 		if st.via.closes {
 			s.Close()
 		}
-		a.yes = c.guards[st.args[0].v].Release() != st.via.closes // Close has released the guard already
+		a.Yes = c.Guards[st.Of].Release() != st.via.closes // Close has released the guard already
 	}
 	if err != nil {
 		panic(sched.Breach(fmt.Sprintf("%s fails without cause: %v", c.call(st), err)))

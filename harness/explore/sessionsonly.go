@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/follow"
 	"xidlab/internal/onerow"
 )
 
@@ -11,7 +12,7 @@ import (
 // the horizon. OldestRequired stands for Horizon. Only the program's own operations are checked, as with
 // [Program.Asked], because the final questions are plain calls. In their place, the horizon must catch up.
 
-var sessionsOnlyOps = []opcode{opBegin, opCommit, opRollback, opIncludes, opScan, opRetain, opRelease, opOldestRequired}
+var sessionsOnlyOps = []follow.Op{follow.Begin, follow.Commit, follow.Rollback, follow.Includes, follow.Scan, follow.Retain, follow.Release, follow.OldestRequired}
 
 // forSessions returns the managers and the script to run if the managers offer only sessions.
 func forSessions(s *script, open func() core.Manager) (*script, func() core.Manager) {
@@ -29,15 +30,15 @@ func (s *script) onlySessions() bool {
 		for _, st := range steps {
 			session := st.via.session
 			switch {
-			case st.op == opOldestRequired, st.op == opOldestCSN, st.op == opGuardCSNs:
+			case st.Op == follow.OldestRequired, st.Op == follow.OldestCSN, st.Op == follow.GuardCSNs:
 				continue
-			case st.op == opIncludes || st.op == opScan:
+			case st.Op == follow.Includes || st.Op == follow.Scan:
 				if st.args[1].v >= 0 {
 					session = live[st.args[0].v]
 				}
-			case st.op == opRetain:
-				live[st.dst] = session
-			case st.op == opRelease:
+			case st.Op == follow.Retain:
+				live[st.Dst] = session
+			case st.Op == follow.Release:
 				delete(live, st.args[0].v)
 			}
 			thread := i % (len(parts) - 1) // 0 for the setup and the end

@@ -51,7 +51,7 @@ func (j *judge) witness(ctx context.Context, called []uint64) (lines []string, f
 // name returns an operation with its thread, quote also with its answer.
 func (j *judge) name(p int) string { return threadName(j.thread[p]) + ": " + j.text(j.steps[p]) }
 
-func (j *judge) quote(p int) string { return j.name(p) + " -> " + j.ops[p].text(j.steps[p].op) }
+func (j *judge) quote(p int) string { return j.name(p) + " -> " + j.ops[p].Text(j.steps[p].Op) }
 
 // proof returns the order in which operations return as in returns, each called
 // as late as possible.
@@ -160,7 +160,7 @@ func (p *proof) closest() (lines []string, failing int) {
 	if best.done == 1<<len(p.precedes)-1 {
 		f := p.j.replay(best, true)
 		p.j.ending(f)
-		return []string{after + ": " + f.reason + "."}, -1
+		return []string{after + ": " + f.Reason + "."}, -1
 	}
 	failing = -1
 	for q := range p.precedes {
@@ -174,7 +174,7 @@ func (p *proof) closest() (lines []string, failing int) {
 		if failing < 0 || p.must>>q&1 != 0 {
 			failing = q
 		}
-		lines = append(lines, fmt.Sprintf("%s: %s, want %s.", after, p.j.quote(q), f.reason))
+		lines = append(lines, fmt.Sprintf("%s: %s, want %s.", after, p.j.quote(q), f.Reason))
 	}
 	return lines, failing
 }

@@ -38,7 +38,7 @@ func failureOf(p any, when string) *Failure {
 		f.Kind, f.Text = Breached, string(p)
 	default:
 		s := stack.Current()
-		if at, _ := s.Innermost(); at.In("internal/sched", "harness/explore") && !mayBeProvoked(p) {
+		if at, _ := s.Innermost(); at.In("internal/sched", "harness/explore", "internal/follow") && !mayBeProvoked(p) {
 			f.Kind, f.Text = Uncontrolled, fmt.Sprintf("%s%v, in %v", OwnFault, p, at)
 		} else {
 			f.Text = fmt.Sprint(p, when, s.Own().Lines())

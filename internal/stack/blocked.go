@@ -85,7 +85,7 @@ func newView() (v view) {
 
 // isCall reports whether a checker or a test is among the callers.
 func (s Stack) isCall() bool {
-	return slices.ContainsFunc(s, func(f Frame) bool { return f.driver() || f.Function == "testing.tRunner" })
+	return slices.ContainsFunc(s, func(f Frame) bool { return f.Driver() || f.Function == "testing.tRunner" })
 }
 
 // A watcher decides from a series of views whether calls are blocked.

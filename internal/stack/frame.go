@@ -74,11 +74,11 @@ func (f Frame) In(dirs ...string) bool {
 	})
 }
 
-// driver reports whether f belongs to code that calls managers.
-func (f Frame) driver() bool { return f.In("cli", "harness", "core/coretest") }
+// Driver reports whether f belongs to code that calls managers.
+func (f Frame) Driver() bool { return f.In("cli", "harness", "core/coretest", "internal/follow") }
 
 func (f Frame) checker() bool {
-	return f.driver() || f.In("sim", "internal/lifecycle", "internal/onerow", "internal/sched", "internal/stack") ||
+	return f.Driver() || f.In("sim", "internal/lifecycle", "internal/onerow", "internal/sched", "internal/stack") ||
 		f.In("internal/calllog") || f.In("core") && !f.In("core/spec", "core/ssi")
 }
 
@@ -97,7 +97,7 @@ var loopBody = regexp.MustCompile(`(-range\d+)+$`)
 func (s Stack) Own() (own Stack) {
 	loop := "" // the function whose loop the last frame is the body of
 	for _, f := range s {
-		if f.driver() {
+		if f.Driver() {
 			break
 		}
 		if f.standard() || f.checker() {

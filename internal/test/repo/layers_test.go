@@ -35,6 +35,8 @@ import (
 //
 // internal: a package with one user lies below that user, and test helpers lie in internal/test.
 //
+// internal/follow: the suite and the model checker share it. The history checker must not, so that each tests the other.
+//
 // internal/calllog: every check tells the failure of an engine behind an adapter in that engine's calls.
 //
 // internal/oltp/cpuwork: the simulator's build charges the time to a simulated core.
@@ -67,7 +69,8 @@ internal/lifecycle         : core
 internal/stack             : internal/format
 internal/calllog           : core core/timestamp internal/format internal/horizon internal/stack
 internal/onerow            : core internal/horizon internal/sched
-core/coretest              : core core/spec internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
+internal/follow            : core core/spec internal/horizon
+core/coretest              : core internal/follow internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
 core/coretest/starvation   : core internal/catalog internal/sched
 internal/catalog           : core
 internal/sched             : internal/stack
@@ -111,7 +114,7 @@ variants/internal/slots    : core internal/sync internal/sync/atomic
 variants/internal/*        : core core/timestamp internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/mutation/fault internal/mutation variants/internal/*
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc variants/internal/slots
 variants                   : core core/ssi core/timestamp variants/* internal/parameter
-harness/explore            : core core/spec internal/calllog internal/sched internal/format internal/horizon internal/lifecycle internal/onerow internal/stack
+harness/explore            : core internal/follow internal/calllog internal/sched internal/format internal/horizon internal/lifecycle internal/onerow internal/stack
 harness/check              : core harness/* internal/format internal/horizon
 harness/stress             : core harness/* internal/calllog internal/format internal/lifecycle internal/onerow internal/sched internal/stack
 harness/survey             : core harness/* internal/format internal/lifecycle internal/stack

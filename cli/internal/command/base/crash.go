@@ -29,7 +29,7 @@ func crashError(crash string, designs []build.Design) error {
 		}
 	}
 	if len(crashed) > 0 && len(crashed[0].Own()) == 0 {
-		if at, _ := crashed[0].Innermost(); at.In("cli", "harness", "core/coretest") {
+		if at, _ := crashed[0].Innermost(); at.Driver() {
 			return exit.EnvironmentError(fmt.Errorf("xbench itself crashed in %v (trace above): this is a bug in xidlab, not in the manager", at))
 		}
 	}
