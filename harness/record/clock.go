@@ -3,10 +3,9 @@ package record
 import (
 	"errors"
 	"fmt"
-	"runtime"
-	"sync/atomic"
 
 	"xidlab/harness/pin"
+	"xidlab/internal/recorder"
 	"xidlab/internal/tsc"
 )
 
@@ -26,13 +25,7 @@ type Clock struct {
 	ticks  pin.Clock // of the time stamp counter; nil for the other kind
 	cpus   []int
 	apart  []interval // by index in cpus
-	widen  int64      // in ticks, at either end
-	origin int64      // ticks at the origin of stamps in nanoseconds
-	yields bool
-
-	_     [128]byte
-	count atomic.Int64
-	_     [128]byte
+	stamps recorder.Clock
 }
 
 // NewCounter returns a clock that is a shared counter.
@@ -40,7 +33,7 @@ func NewCounter() *Clock { return &Clock{} }
 
 // NewYieldingCounter returns a counter that yields the processor after every stamp,
 // so that the operations of workers that share one processor overlap.
-func NewYieldingCounter() *Clock { return &Clock{yields: true} }
+func NewYieldingCounter() *Clock { return &Clock{stamps: recorder.Clock{Yields: true}} }
 
 // NewTSC returns a clock that reads the time stamp counters of the given CPUs,
 // which must include all on which a recorded worker may run. Measuring their
@@ -60,7 +53,9 @@ func NewTSC(cpus []int) (*Clock, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot use the time stamp counter: its skew between CPUs cannot be measured: %w", err)
 	}
-	return &Clock{ticks: ticks, cpus: cpus, apart: apart, widen: widening(apart), origin: fencedTSC()}, nil
+	return &Clock{ticks: ticks, cpus: cpus, apart: apart, stamps: recorder.Clock{
+		Read: fencedTSC, Nanoseconds: ticks.Nanoseconds, Widen: widening(apart), Origin: fencedTSC(),
+	}}, nil
 }
 
 // Name is "counter" or "tsc".
@@ -77,7 +72,7 @@ func (c *Clock) Widening() float64 {
 	if c.ticks == nil {
 		return 0
 	}
-	return c.ticks.Nanoseconds(c.widen)
+	return c.ticks.Nanoseconds(c.stamps.Widen)
 }
 
 // Verify measures the skew again, and returns an error if it has changed, as
@@ -102,14 +97,3 @@ func (c *Clock) Verify() error {
 
 // fencedTSC reads the time stamp counter. The fences keep an operation between its stamps.
 func fencedTSC() int64 { return int64(tsc.Read()) }
-
-func (c *Clock) now() int64 {
-	if c.ticks != nil {
-		return fencedTSC()
-	}
-	stamp := c.count.Add(1)
-	if c.yields {
-		runtime.Gosched()
-	}
-	return stamp
-}

@@ -153,7 +153,7 @@ func TestCounter(t *testing.T) {
 	for i := range all {
 		wg.Go(func() {
 			for range 1000 {
-				all[i] = append(all[i], c.now())
+				all[i] = append(all[i], c.stamps.Now())
 			}
 		})
 	}
@@ -177,7 +177,7 @@ func BenchmarkStamp(b *testing.B) {
 	counter := NewCounter()
 	b.Run("counter", func(b *testing.B) {
 		for b.Loop() {
-			counter.now()
+			counter.stamps.Now()
 		}
 	})
 	tsc, err := NewTSC(twoCPUs(b))
@@ -186,7 +186,7 @@ func BenchmarkStamp(b *testing.B) {
 	}
 	b.Run("tsc", func(b *testing.B) {
 		for b.Loop() {
-			tsc.now()
+			tsc.stamps.Now()
 		}
 	})
 }

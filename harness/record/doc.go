@@ -29,11 +29,11 @@
 //
 // An operation takes [BytesPerOp], and each xid in a set and each snapshot lookup takes
 // [BytesPerXid]. [Limits] sets how much is preallocated. A worker should pause when it is
-// [Worker.Full].
+// Full.
 //
 // # Sessions
 //
-// [Worker.Open] returns a session whose calls are recorded as the plain calls with the same effect.
+// Worker.Open returns a session whose calls are recorded as the plain calls with the same effect.
 // A call that changes nothing is recorded as the IsActive that its result implies: a Begin that
 // returns core.ErrBusy shows that the previous transaction is active. Close is recorded as a
 // Rollback and a Release. These two may take effect in either order, so the Release gets a worker

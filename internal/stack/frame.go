@@ -75,7 +75,9 @@ func (f Frame) In(dirs ...string) bool {
 }
 
 // Driver reports whether f belongs to code that calls managers.
-func (f Frame) Driver() bool { return f.In("cli", "harness", "core/coretest", "internal/follow") }
+func (f Frame) Driver() bool {
+	return f.In("cli", "harness", "core/coretest", "internal/follow", "internal/recorder")
+}
 
 func (f Frame) checker() bool {
 	return f.Driver() || f.In("sim", "internal/lifecycle", "internal/onerow", "internal/sched", "internal/stack") ||

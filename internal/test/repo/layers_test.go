@@ -120,7 +120,8 @@ harness/stress             : core harness/* internal/calllog internal/format int
 harness/survey             : core harness/* internal/format internal/lifecycle internal/stack
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine internal/textfile
-harness/record             : core core/spec harness harness/* internal/tsc
+internal/recorder          : core harness/history
+harness/record             : core harness/* internal/recorder internal/tsc
 harness/gate/internal/checkout : harness/gate/internal/host internal/gotool
 harness/gate/internal/build    : harness/gate/internal/benchsource harness/gate/internal/checkout harness/gate/internal/host harness/gate/internal/reach internal/gotool
 harness/gate/internal/profdiff : harness/gate/internal/benchsource

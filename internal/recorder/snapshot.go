@@ -1,4 +1,4 @@
-package record
+package recorder
 
 import (
 	"xidlab/core"
@@ -133,6 +133,12 @@ func inside(s core.Snapshot) (*view, core.Snapshot) {
 		return v, v.s.WithOwner(owner)
 	}
 	return nil, s
+}
+
+// Unrecorded returns the manager's snapshot in s, whose answers are not recorded.
+func Unrecorded(s core.Snapshot) core.Snapshot {
+	_, inner := inside(s)
+	return inner
 }
 
 // Release implements [core.Holder].

@@ -1,4 +1,4 @@
-package record
+package recorder
 
 import (
 	"fmt"
@@ -10,7 +10,7 @@ import (
 
 // A Worker forwards calls to a manager, and records their arguments and results.
 // It implements [core.Manager] and every capability; the methods of a capability
-// that the manager lacks panic (see [Recorder.Worker]).
+// that the manager lacks panic.
 //
 // A Worker belongs to one goroutine. So do the snapshots and guards that it
 // returns, because their calls are recorded in its log. To use another worker's
@@ -62,7 +62,7 @@ var _ interface {
 func (w *Worker) called(k history.Kind, x core.Xid) *entry {
 	w.log = append(w.log, entry{kind: k, x: x})
 	e := &w.log[len(w.log)-1]
-	e.call = w.clock.now()
+	e.call = w.clock.Now()
 	if w.asking {
 		// The answers of a snapshot do not depend on when they are given, so
 		// questions have no stamps of their own: they were over by now.
@@ -74,7 +74,7 @@ func (w *Worker) called(k history.Kind, x core.Xid) *entry {
 }
 
 // returned notes that it has. Nothing comes between that and the call.
-func (w *Worker) returned(e *entry) { e.ret = w.clock.now() }
+func (w *Worker) returned(e *entry) { e.ret = w.clock.Now() }
 
 // broken notes an answer that no history can hold, as the contract has none such.
 func (w *Worker) broken(format string, args ...any) {
@@ -108,7 +108,7 @@ func (w *Worker) Full() bool { return len(w.log) >= w.limit || len(w.arena) >= w
 func (w *Worker) Pause() {
 	if w.asking {
 		w.asking = false
-		w.log[len(w.log)-1].ret = w.clock.now()
+		w.log[len(w.log)-1].ret = w.clock.Now()
 	}
 }
 

@@ -1,4 +1,4 @@
-package record
+package recorder
 
 import (
 	"errors"
@@ -25,8 +25,8 @@ type entry struct {
 
 // What a log takes.
 const (
-	entryBytes = int(unsafe.Sizeof(entry{}))
-	arenaBytes = int(unsafe.Sizeof(uint64(0)))
+	EntryBytes = int(unsafe.Sizeof(entry{}))
+	ArenaBytes = int(unsafe.Sizeof(uint64(0)))
 )
 
 // refused notes an error: what kind it is, and the xid and the state that it

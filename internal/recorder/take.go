@@ -1,4 +1,4 @@
-package record
+package recorder
 
 import (
 	"cmp"
@@ -9,14 +9,8 @@ import (
 	"xidlab/harness/history"
 )
 
-// Take returns the operations recorded since the last Take, and empties the logs.
-// All workers must have paused, and must not resume before Take returns. The
-// exception is the extra worker that records the load's setup and teardown (see
-// [Recorder.Manager]): Take pauses it, so call Take from the goroutine that uses that
-// worker.
-//
-// A worker that is stuck in a call cannot pause. That call is recorded as its
-// last operation, with no return, and the recording cannot continue.
+// Take returns the operations since the last Take, and empties the logs. Each worker but the last must have
+// paused, or be stuck in a call.
 func (r *Recorder) Take() *history.History {
 	r.workers[len(r.workers)-1].Pause()
 	h := &history.History{Header: r.header()}
@@ -44,9 +38,7 @@ func (r *Recorder) Take() *history.History {
 	return h
 }
 
-// Err reports the first time that the manager returned an error that the contract
-// does not allow for the operation. A history cannot represent such an error. Call it
-// under the same conditions as Take.
+// Err reports the first error of the manager that no history can hold. Call it under the same conditions as Take.
 func (r *Recorder) Err() error {
 	for _, w := range r.workers {
 		if w.err != nil {
@@ -61,9 +53,7 @@ func (r *Recorder) Err() error {
 func (t *taking) sorted() []history.Op {
 	for i := range t.ops {
 		if p := t.ops[i].Probes; len(p) > 1 {
-			slices.SortFunc(p, func(a, b history.Probe) int {
-				return cmp.Or(cmp.Compare(a.Xid, b.Xid), cmp.Compare(yes(a), yes(b)))
-			})
+			slices.SortFunc(p, func(a, b history.Probe) int { return cmp.Compare(packed(a), packed(b)) })
 			t.ops[i].Probes = slices.Compact(p)
 		}
 	}
@@ -81,18 +71,19 @@ func (t *taking) sorted() []history.Op {
 	return ops
 }
 
-func yes(p history.Probe) int {
+// packed returns p as the arena has it, which sorts by xid and then by answer.
+func packed(p history.Probe) uint64 {
 	if p.Yes {
-		return 1
+		return uint64(p.Xid)<<1 | 1
 	}
-	return 0
+	return uint64(p.Xid) << 1
 }
 
 func (r *Recorder) header() history.Header {
 	h := history.Header{Ordered: r.m.Ordered()}
-	if r.clock.ticks != nil {
+	if r.clock.Read != nil {
 		h.Clock = history.Nanoseconds
-		h.Skew = int64(math.Ceil(r.clock.Widening())) + 1 // stamps are rounded
+		h.Skew = int64(math.Ceil(r.clock.Nanoseconds(r.clock.Widen))) + 1 // stamps are rounded
 	}
 	return h
 }
@@ -172,20 +163,6 @@ func (t *taking) entry(w *Worker, e *entry) {
 	t.ops = append(t.ops, o)
 }
 
-// stamps widens an operation, and says it in nanoseconds where ticks are of the
-// time stamp counter.
-func (c *Clock) stamps(call, ret int64) (int64, int64) {
-	pending := ret == 0
-	if c.ticks != nil {
-		call = int64(math.Floor(c.ticks.Nanoseconds(call - c.widen - c.origin)))
-		ret = int64(math.Ceil(c.ticks.Nanoseconds(ret + c.widen - c.origin)))
-	}
-	if pending {
-		ret = history.Pending
-	}
-	return call, ret
-}
-
 // number returns the number in histories of a snapshot or guard: the first ones
 // of all workers, then the second ones. 0 is one of another manager.
 func (t *taking) number(id uint64) uint64 {
@@ -207,9 +184,12 @@ func (t *taking) set(xs []uint64) []core.Xid {
 // questions adds what a snapshot was asked: to the operation that took it, all
 // that it answered before it did not come back, or was refused (see ask).
 func (t *taking) questions(o history.Op, e *entry, asked []uint64) {
-	for _, a := range asked {
+	if len(asked) > 0 {
 		maker := t.maker(e.of)
-		maker.Probes = append(maker.Probes, history.Probe{Xid: core.Xid(a >> 1), Yes: a&1 == 1})
+		maker.Probes = slices.Grow(maker.Probes, len(asked))
+		for _, a := range asked {
+			maker.Probes = append(maker.Probes, history.Probe{Xid: core.Xid(a >> 1), Yes: a&1 == 1})
+		}
 	}
 	if from := t.origin(e.of); from != nil && from.owner == unsure && from.self == e.x {
 		return // see ask

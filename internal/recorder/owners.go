@@ -1,4 +1,4 @@
-package record
+package recorder
 
 import (
 	"xidlab/core"
@@ -24,7 +24,7 @@ func (t *taking) before(a, b occasion) bool {
 	case a.by == b.by:
 		return a.ret <= b.call
 	}
-	return a.ret+t.clock.widen < b.call-t.clock.widen
+	return a.ret+t.clock.Widen < b.call-t.clock.Widen
 }
 
 // findOwners finds out which of the new snapshots are owned by whom they were
