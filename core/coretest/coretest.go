@@ -51,7 +51,7 @@ func TestManager(t *testing.T, newManager func() core.Manager) {
 // does a tenth of its random work, as it does with -short.
 func RunSuite(t *testing.T, newManager func() core.Manager, short bool) {
 	short = short || testing.Short() || raceEnabled
-	have, layers := suiteFor(newManager)
+	have, layers := suiteFor(newManager, false)
 	t.Logf("capabilities: %v", have)
 	for _, layer := range layers {
 		t.Run(layer.name, func(t *testing.T) {
@@ -80,7 +80,7 @@ func RunSuite(t *testing.T, newManager func() core.Manager, short bool) {
 func Check(newManager func() core.Manager) iter.Seq[Failure] {
 	return func(yield func(Failure) bool) {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-		have, layers := suiteFor(newManager)
+		have, layers := suiteFor(newManager, false)
 		for _, layer := range layers {
 			for _, c := range layer.checks {
 				if !have.all(c.needs) {

@@ -118,17 +118,17 @@ func (k *machine) release(o op) {
 	}
 }
 
-// retainStranger passes the snapshot of another manager, or the zero one. The specification's slot stays zero.
+// retainStranger passes the snapshot of another manager, or the zero one. The specification gets the zero one.
 func (k *machine) retainStranger(o op) {
 	if k.other == nil {
 		k.other = k.open()
 		k.other.Begin()
 		k.foreign = k.other.Snapshot(core.None)
 	}
-	if k.client.Snaps[strangerSlot] = k.foreign; o.a >= 128 {
-		k.client.Snaps[strangerSlot] = core.Snapshot{}
+	if k.client.Snaps[0] = k.foreign; o.a >= 128 {
+		k.client.Snaps[0] = core.Snapshot{}
 	}
-	k.capture(follow.RetainSnapshot, strangerSlot)
+	k.capture(follow.RetainSnapshot, 0)
 	k.ask(follow.Release, k.steps)
 }
 

@@ -65,7 +65,7 @@ func TestWrongLag(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			open := func() core.Manager { return &spectest.Engine{Full: c.inner(), Period: c.period, Declared: c.declared} }
-			_, layers := suiteFor(open)
+			_, layers := suiteFor(open, false)
 			for _, check := range layers[0].checks {
 				if found := record("", check, open).failures; len(found) > 0 && strings.Contains(found[0].Text, c.want) {
 					return

@@ -19,7 +19,7 @@ type machine struct {
 	client follow.Client
 	want   *follow.Follower
 
-	steps  int        // the ops so far; this is also the slot for the result of the current one
+	steps  int        // the ops so far, and the slot for the result of the current one; no op has slot 0
 	next   core.Xid   // the latest result of PeekNext
 	active []core.Xid // in the order of Begin
 	known  []core.Xid // handed out, in order
@@ -46,7 +46,7 @@ func (e *exchange) String() string {
 		args = append(args, follow.Name(x))
 	}
 	text := fmt.Sprintf("%v(%s)", e.Op, strings.Join(args, ", "))
-	if e.Of == strangerSlot {
+	if e.Of == 0 && e.Op == follow.RetainSnapshot {
 		text += " of a zero or foreign snapshot"
 	} else if e.Of != 0 {
 		text = fmt.Sprintf("s%d.%s", e.Of, text)
@@ -56,9 +56,6 @@ func (e *exchange) String() string {
 	}
 	return text + " = " + e.Text(e.Op)
 }
-
-// strangerSlot holds a snapshot that is not the manager's. The slots of the ops lie below it.
-const strangerSlot = longestProgram + 1
 
 // A mismatch is an answer that the specification does not allow.
 type mismatch struct {
@@ -83,7 +80,7 @@ func runProgram(open func() core.Manager, prog []op) (found *mismatch) {
 	traits.Watched = true
 	k := &machine{
 		open: open, have: capabilitiesOf(m),
-		client: follow.NewClient(traits, strangerSlot+1, 0), want: follow.New(traits, strangerSlot+1, 0),
+		client: follow.NewClient(traits, len(prog)+1, 0), want: follow.New(traits, len(prog)+1, 0),
 	}
 	k.client.Manager, k.want.Explain = m, true
 	defer func() {

@@ -98,7 +98,7 @@ func (t *trial) suggestLimit() {
 }
 
 // suiteFor returns the capabilities of the managers, and the layers that apply to them.
-func suiteFor(newManager func() core.Manager) (capabilities, []layer) {
+func suiteFor(newManager func() core.Manager, recordsLater bool) (capabilities, []layer) {
 	m := newManager()
 	defer lifecycle.Close(m)
 	var optional []layer
@@ -109,6 +109,9 @@ func suiteFor(newManager func() core.Manager) (capabilities, []layer) {
 		optional = append(optional, layer{"GuardLister", listing, true})
 	}
 	if _, only := core.AsSessionsOnly(m); only {
+		if !recordsLater {
+			optional = append(optional, sessionStress)
+		}
 		return 0, slices.Concat(sessionsOnlyLayers, optional)
 	}
 	suite := slices.Concat(layers, optional)

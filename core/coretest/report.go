@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xidlab/core"
+	calls "xidlab/internal/recorder"
 	"xidlab/internal/stack"
 )
 
@@ -49,7 +50,7 @@ func Lacks(m core.Manager) (names []string) {
 func Run(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {
 	r := new(Report)
 	var lags []Failure
-	have, layers := suiteFor(newManager)
+	have, layers := suiteFor(newManager, calls.RecordsLater(ctx))
 	for _, layer := range layers {
 		for _, c := range layer.checks {
 			switch name := layer.name + "/" + c.name; {

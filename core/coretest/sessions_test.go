@@ -129,8 +129,8 @@ func TestWrongOpenersFail(t *testing.T) {
 //ci:skip sim,race -- The tests of the variants run the same layers.
 func TestOnlyAnOpenerGetsTheRoutedLayers(t *testing.T) {
 	open := func() core.Manager { return wrappingOpener{rwmutex.New(), func(s sound) core.Session { return s }} }
-	_, plain := suiteFor(newLockedSpec)
-	_, suite := suiteFor(open)
+	_, plain := suiteFor(newLockedSpec, false)
+	_, suite := suiteFor(open, false)
 	if len(plain) != len(layers) || len(suite) != len(layers)+len(routedLayers) {
 		t.Fatalf("%d layers without Open, and %d with it", len(plain), len(suite))
 	}

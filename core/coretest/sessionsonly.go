@@ -9,7 +9,7 @@ import (
 	"xidlab/internal/onerow"
 )
 
-// sessionsOnlyLayers replace all other layers for a [core.SessionsOnly]. Their managers come from
+// sessionsOnlyLayers replace the layers with plain calls for a [core.SessionsOnly]. Their managers come from
 // [onerow.Wrap], which checks the rule of the horizon at every call.
 var sessionsOnlyLayers = []layer{{"SessionsOnly", []check{
 	{"a snapshot includes exactly the earlier commits, and misuse changes nothing", 0, func(t *trial) {
@@ -61,7 +61,7 @@ var sessionsOnlyLayers = []layer{{"SessionsOnly", []check{
 		}
 		m.end()
 	}},
-}, true}}
+}, false}} // so a test runs it before sessionStress, whose failures are harder to read
 
 // A markTrial is a sequential specification of a [core.SessionManager], run in lockstep with one.
 type markTrial struct {

@@ -75,13 +75,6 @@ func caught(ask func() bool) (yes bool, err error) {
 	return ask(), nil
 }
 
-// scan is s.Lookup(x) through core.VisibleBatch.
-func scan(s core.Snapshot, x core.Xid) (bool, error) {
-	var seen [1]bool
-	err := core.VisibleBatch(s, []core.Version{{Xmin: x}}, seen[:])
-	return seen[0], err
-}
-
 // everyKindOfRow checks a page with all pairs of xids of every kind, while the snapshot's
 // owner is active, after its rollback, and after its abort was pruned.
 func everyKindOfRow(t *trial) {

@@ -221,7 +221,7 @@ func (f *Follower) Begin(x core.Xid) bool {
 		return f.no("an xid that was never handed out: %s is %v", Name(x), s)
 	}
 	if f.Watched {
-		f.watch.born[x] = f.now()
+		f.watch.handOut(x, f.now())
 	}
 	return true
 }

@@ -13,9 +13,9 @@ import (
 
 // A watch is what a Watched follower remembers.
 type watch struct {
-	reserved  []core.Xid
-	scanned   core.Xid // reserved has all reserved xids below it
-	observed  bool     // the last call was ObserveCommitted
+	reserved  []core.Xid // ascending
+	scanned   core.Xid   // reserved has all reserved xids below it
+	observed  bool       // the last call was ObserveCommitted
 	lastBegin core.Xid
 	born      map[core.Xid]uint64 // when each xid was handed out
 }
@@ -33,12 +33,21 @@ func (f *Follower) Watch(m core.Manager) (next core.Xid, ok bool) {
 		return next, false
 	}
 	for ; w.scanned < next; w.scanned++ {
-		w.reserved = append(w.reserved, w.scanned)
+		if f.Spec.Status(w.scanned) == core.Reserved {
+			w.reserved = append(w.reserved, w.scanned)
+		}
 	}
 	w.reserved = slices.DeleteFunc(w.reserved, func(x core.Xid) bool {
-		return f.Spec.Status(x) != core.Reserved || m.Status(x) == core.Committed && f.Spec.GiveUp(x)
+		return m.Status(x) == core.Committed && f.Spec.GiveUp(x)
 	})
 	return next, true
+}
+
+func (w *watch) handOut(x core.Xid, at uint64) {
+	w.born[x] = at
+	if i, was := slices.BinarySearch(w.reserved, x); was {
+		w.reserved = slices.Delete(w.reserved, i, i+1)
+	}
 }
 
 // ShowsReserved reports whether the answer may depend on xids that the call itself has reserved or discarded.

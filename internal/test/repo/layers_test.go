@@ -70,7 +70,7 @@ internal/stack             : internal/format
 internal/calllog           : core core/timestamp internal/format internal/horizon internal/stack
 internal/onerow            : core internal/horizon internal/sched
 internal/follow            : core core/spec internal/horizon
-core/coretest              : core internal/follow internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
+core/coretest              : core harness/check harness/history internal/follow internal/recorder internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
 core/coretest/starvation   : core internal/catalog internal/sched
 internal/catalog           : core
 internal/sched             : internal/stack
@@ -158,7 +158,7 @@ cli/internal/build         : cli/internal/instrument internal/gotool internal/pa
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/verdict internal/stack internal/parameter
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/recorder internal/scorecard internal/verdict internal/stack internal/parameter
 cli/internal/command       : variants harness/workload cli/internal/command/*
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli

@@ -21,6 +21,7 @@ import (
 	"xidlab/harness/stress"
 	"xidlab/internal/calllog"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/recorder"
 	"xidlab/variants"
 )
 
@@ -95,7 +96,7 @@ func (s *Subject) conformance(ctx context.Context) *coretest.Report {
 	}
 	show := render.NewProgress(s.Log)
 	show.Say(s.variant.Name + ": conformance suite")
-	r := coretest.Run(ctx, open, ConformanceTimeout)
+	r := coretest.Run(recorder.Later(ctx), open, ConformanceTimeout)
 	show.Clear()
 	if s.Unfit = len(r.Failures) > 0 && !r.Blocked && lifecycle.Ask(open, base.RefusesImports); s.Unfit {
 		r.Failures = slices.Insert(r.Failures, 0, coretest.Failure{Check: "RetainSnapshot", Text: base.NoImport})
