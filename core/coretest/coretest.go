@@ -11,13 +11,14 @@
 // the documented error and change nothing. "Serializability" and "Sessions" do the same for
 // [core.Serializer] and for [core.Open]. "Specification" runs seeded random programs in lockstep with
 // the sequential specification, and shrinks a program whose results differ. "Stress" runs real
-// threads, records when each operation was called and returned, and checks that history.
+// threads, records when each operation was called and returned, and gives that history to package harness/check.
 //
 // For a [core.Opener], the last two run again with a random part of the calls made through sessions.
 // A [core.Lagger] also gets the layer "Lag". Three of its checks may end in a warning, which a test
 // reports as the reason of a skip. A [core.Limiter] skips the checks that exceed its
-// limit. Each manager that has a method Close is closed. A [core.SessionsOnly] gets only the layer
-// "SessionsOnly", which is sequential and may warn likewise; xbench check and xbench explore test its concurrency.
+// limit. Each manager that has a method Close is closed. A [core.SessionsOnly] gets two layers instead of the
+// seven. "SessionsOnly" is sequential and may warn likewise. Its "Stress" gives each thread a session, and warns if
+// GOMAXPROCS is 1.
 // A [core.Sequencer] of either kind also gets the layer "Sequencer", and a [core.GuardLister] the layer "GuardLister".
 //
 // The suite cannot prove that every interleaving is correct. The stress layer sees only those that

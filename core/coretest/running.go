@@ -3,22 +3,21 @@ package coretest
 import (
 	"errors"
 	"fmt"
-	"sync"
+	"slices"
 	"sync/atomic"
 
 	"xidlab/core"
 	wrong "xidlab/internal/horizon"
-	"xidlab/internal/stack"
+	"xidlab/internal/sched"
 )
 
 // A runner is a thread that shares nothing with the others but the manager, so
 // that it is fast and hides no data race from the race detector. It checks
 // what one thread can know.
 type runner struct {
-	m     core.Manager
-	have  capabilities
-	ops   int
-	wrong string
+	m    core.Manager
+	have capabilities
+	ops  int
 }
 
 // threads lets n runners repeat body, times in all for each, on one manager
@@ -26,47 +25,30 @@ type runner struct {
 func (t *trial) threads(n, times int, body func(r *runner, i int)) {
 	const timesOfOne = 50
 	t.needOpen(n * perThread)
-	for ; times > 0 && !t.broken; times -= timesOfOne {
-		t.m = t.open()
-		t.threadsOn(n, min(times, timesOfOne), body)
-	}
-}
-
-func (t *trial) threadsOn(n, times int, body func(r *runner, i int)) {
-	var wg sync.WaitGroup
-	var stopped atomic.Bool
-	runners := make([]*runner, n)
-	for i := range runners {
-		r := &runner{m: t.m, have: t.have}
-		runners[i] = r
-		wg.Go(func() {
-			defer func() {
-				if p := recover(); p != nil {
-					r.wrong = "panic: " + stack.Panic(p)
-				}
-				if r.wrong != "" {
-					stopped.Store(true)
-				}
-			}()
-			for j := 0; j < times && r.wrong == "" && !stopped.Load(); j++ {
-				body(r, j)
+	for ; times > 0; times -= timesOfOne {
+		t.unrecorded(t.open(), n, times, func(r *runner, _ int) {
+			for i := range min(times, timesOfOne) {
+				body(r, i)
 			}
 		})
 	}
-	wg.Wait()
-	for i, r := range runners {
-		t.ops += r.ops
-		if r.wrong != "" {
-			t.broken = true
-			t.Errorf("thread %d: %s", i+1, r.wrong)
-		}
-	}
 }
 
+// unrecorded runs body once on each of n threads.
+func (t *trial) unrecorded(m core.Manager, n, seed int, body func(r *runner, thread int)) {
+	var ops atomic.Int64
+	defer func() { t.ops += int(ops.Load()) }()
+	t.newRecording(m, n, 0, seed).run(1, slices.Repeat([]script{func(w *worker) {
+		r := &runner{m: m, have: t.have}
+		defer func() { ops.Add(int64(r.ops)) }()
+		body(r, w.calls.Number())
+	}}, n)...)
+}
+
+// claim ends the check unless holds is true.
 func (r *runner) claim(holds bool, format string, args ...any) {
-	r.ops++
-	if !holds && r.wrong == "" {
-		r.wrong = fmt.Sprintf(format, args...)
+	if r.ops++; !holds {
+		panic(sched.Breach(fmt.Sprintf(format, args...)))
 	}
 }
 
@@ -90,8 +72,6 @@ func (r *runner) guarded(g core.Guard, x core.Xid, want bool, what string) {
 // snapshots, what it begins later is not in its earlier ones, what it rolled
 // back is in none, its guards hold the horizon, its finishes win.
 func freeRunning(t *trial) {
-	stop := perturb(99)
-	defer stop()
 	t.threads(4, t.times(3000), func(r *runner, i int) {
 		m := r.m
 		x := m.Begin()
@@ -143,8 +123,6 @@ func freeRunning(t *trial) {
 
 // pruning lets threads roll back and hold guards while others prune.
 func pruning(t *trial) {
-	stop := perturb(98)
-	defer stop()
 	t.threads(4, t.times(1500), func(r *runner, i int) {
 		m := r.m
 		before := m.Begin()

@@ -4,36 +4,57 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"xidlab/core"
 	"xidlab/core/timestamp"
+	calls "xidlab/internal/recorder"
 	"xidlab/internal/test/enginetest"
 )
 
-// A retaining engine keeps the last revisions. One goroutine uses it.
+// A retaining engine keeps the last revisions.
 type retaining struct {
 	keeps, latest   uint64
 	declares, wrong bool // it has HorizonLags; it ignores its readers
 	readers         []uint64
 	flush           time.Duration
+	mu              *sync.Mutex
 }
 
-func (e retaining) open() core.Manager { return core.SessionsOnly{Design: timestamp.Adapt(&e)} }
+func (e retaining) open() core.Manager {
+	e.mu = new(sync.Mutex)
+	return core.SessionsOnly{Design: timestamp.Adapt(&e)}
+}
 
-func (e *retaining) HorizonLags() bool         { return e.declares }
-func (e *retaining) MaxOpen() int              { return 4 }
-func (e *retaining) Commit(apply func(uint64)) { time.Sleep(e.flush); e.latest++; apply(e.latest) }
-func (e *retaining) StartRead() uint64         { e.readers = append(e.readers, e.latest); return e.latest }
+func (e *retaining) HorizonLags() bool { return e.declares }
+func (e *retaining) MaxOpen() int      { return 4 }
+
+func (e *retaining) lock() (unlock func()) { e.mu.Lock(); return e.mu.Unlock }
+
+func (e *retaining) Commit(apply func(uint64)) {
+	time.Sleep(e.flush)
+	defer e.lock()()
+	e.latest++
+	apply(e.latest)
+}
+
+func (e *retaining) StartRead() uint64 {
+	defer e.lock()()
+	e.readers = append(e.readers, e.latest)
+	return e.latest
+}
 
 func (e *retaining) EndRead(ts uint64) {
+	defer e.lock()()
 	i := slices.Index(e.readers, ts)
 	e.readers = slices.Delete(e.readers, i, i+1)
 }
 
 func (e *retaining) Discardable() uint64 {
+	defer e.lock()()
 	low := max(e.latest, e.keeps) - e.keeps
 	if len(e.readers) > 0 && !e.wrong {
 		return min(low, e.readers[0])
@@ -91,7 +112,8 @@ func TestDeclaredLagExcusesNoLeak(t *testing.T) {
 }
 
 func TestEngineWithFewTransactionsPasses(t *testing.T) {
-	if r := Run(t.Context(), retaining{}.open, time.Hour); r.Passed != 4 || len(r.Failures) > 0 {
+	r := Run(t.Context(), retaining{}.open, time.Hour)
+	if r.Passed+len(r.Warnings) != 4+len(sessionStress.checks) || len(r.Failures) > 0 {
 		t.Errorf("%+v", r)
 	}
 }
@@ -99,7 +121,7 @@ func TestEngineWithFewTransactionsPasses(t *testing.T) {
 func TestSafetyBugComesBeforeLags(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		r := Run(t.Context(), retaining{keeps: 1000, wrong: true}.open, time.Hour)
+		r := Run(calls.Later(t.Context()), retaining{keeps: 1000, wrong: true}.open, time.Hour)
 		if len(r.Failures) != 4 || !strings.Contains(r.Failures[0].Text, "too high") {
 			t.Errorf("%+v", r)
 		}

@@ -32,7 +32,6 @@ type trial struct {
 
 	sessions int // opened so far
 
-	broken bool     // a thread has objected
 	passed core.Xid // the exact horizon, if the last one was wrong
 	lagged bool     // the last horizon may have been below the exact one
 

@@ -2,6 +2,7 @@
 package enginetest
 
 import (
+	"runtime"
 	"slices"
 
 	"xidlab/core"
@@ -67,6 +68,7 @@ type engine struct {
 func (e *engine) gap(bug Bug) {
 	if e.Bug == bug {
 		e.mu.Unlock()
+		runtime.Gosched()
 		e.mu.Lock()
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"math"
+	"runtime"
 	"slices"
 	"time"
 
@@ -85,6 +86,7 @@ func (e *xidEngine) HorizonLags() bool { return e.Lags }
 func (e *xidEngine) gap(bug Bug) {
 	if e.Bug == bug {
 		e.mu.Unlock()
+		runtime.Gosched()
 		e.mu.Lock()
 	}
 }

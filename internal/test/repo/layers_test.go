@@ -302,3 +302,26 @@ func match(pattern, pkg string) bool {
 	dir, ok := strings.CutSuffix(pattern, "*")
 	return pattern == pkg || ok && strings.HasPrefix(pkg, dir)
 }
+
+// TestLibrariesNeedNoOtherModule keeps a user's go.sum valid: a test that runs the suite needs only xidlab.
+func TestLibrariesNeedNoOtherModule(t *testing.T) {
+	atRoot(t)
+	reached := []string{"core/coretest", "core/timestamp", "core/xids"}
+	for i := 0; i < len(reached); i++ {
+		pkg, err := build.ImportDir(reached[i], 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, imp := range pkg.Imports {
+			host, _, _ := strings.Cut(imp, "/")
+			if local, ok := strings.CutPrefix(imp, "xidlab/"); ok && !slices.Contains(reached, local) {
+				reached = append(reached, local)
+			} else if strings.Contains(host, ".") {
+				t.Errorf("%s imports %s", reached[i], imp)
+			}
+		}
+	}
+	if !slices.Contains(reached, "internal/recorder") {
+		t.Errorf("the imports reach only %v", reached)
+	}
+}

@@ -1,0 +1,185 @@
+package coretest
+
+import (
+	"context"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"xidlab/core"
+	"xidlab/harness/history"
+	calls "xidlab/internal/recorder"
+	"xidlab/internal/test/enginetest"
+	"xidlab/variants/rwmutex"
+)
+
+// failuresOf runs a check on one processor, where a manager that yields inside a call always lets another thread in.
+func failuresOf(c check, open func() core.Manager) []Failure {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	return record(c.name, c, open).failures
+}
+
+func TestSessionStressFindsRaces(t *testing.T) {
+	valid, horizon, free := sessionStress.checks[0], sessionStress.checks[1], sessionStress.checks[2]
+	for _, c := range []struct {
+		check check
+		open  func() core.Manager
+		want  string
+	}{
+		{valid, enginetest.Options{Bug: enginetest.EarlyPublication}.New, "seed "},
+		{valid, enginetest.Xids{Bug: enginetest.LateActive}.New, "seed "},
+		{horizon, enginetest.Options{Bug: enginetest.LateRegistration}.New, "found: Horizon returned"},
+		{horizon, enginetest.Options{Bug: enginetest.LateRegistration, OneWriter: true}.New, "found: Horizon returned"},
+		{horizon, enginetest.Xids{Bug: enginetest.LateXmin}.New, "found: Horizon returned"},
+		{horizon, enginetest.Options{Bug: enginetest.LostRelease}.New, "after the threads"},
+		{free, enginetest.Xids{Bug: enginetest.OldestActive}.New, "found: Horizon returned"},
+		{free, enginetest.Xids{Bug: enginetest.ShowsAborts, KeepsAborts: true}.New, "a new guard includes"},
+		{free, enginetest.Xids{Bug: enginetest.IdleZero}.New, "after the threads"},
+	} {
+		var found []Failure
+		for try := 0; try < 10 && len(found) == 0; try++ { // the scheduler is not quite deterministic
+			found = failuresOf(c.check, c.open)
+		}
+		if len(found) != 1 || !strings.Contains(found[0].Text, c.want) {
+			t.Errorf("%s: got %v, want one failure with %q", c.check.name, found, c.want)
+		}
+	}
+}
+
+// Only a caller that records threads itself goes without the layer.
+func TestSessionsOnlyGetThreads(t *testing.T) {
+	open := enginetest.Xids{Bug: enginetest.LateActive}.New
+	var failed []string
+	for f := range Check(open) {
+		failed = append(failed, f.Check)
+	}
+	if len(failed) == 0 || !strings.HasPrefix(failed[0], "Stress/") {
+		t.Errorf("the failed checks are %q, want only some of Stress", failed)
+	}
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+	all, fewer := Run(ended, open, time.Hour).NotRun, Run(calls.Later(ended), open, time.Hour).NotRun
+	if all-fewer != len(sessionStress.checks) {
+		t.Errorf("Run has %d checks, and %d before a recording", all, fewer)
+	}
+	plain := func() core.Manager { return rwmutex.New() }
+	if Run(ended, plain, time.Hour).NotRun != Run(calls.Later(ended), plain, time.Hour).NotRun {
+		t.Error("a later recording takes checks from a manager with plain calls")
+	}
+}
+
+func TestOneProcessorIsAWarning(t *testing.T) {
+	for procs, want := range map[int]bool{1: true, 2: false} {
+		was := runtime.GOMAXPROCS(procs)
+		got := record("", sessionStress.checks[2], enginetest.Xids{}.New)
+		runtime.GOMAXPROCS(was)
+		if len(got.failures) > 0 || strings.HasPrefix(got.lacks, warningPrefix) != want {
+			t.Errorf("GOMAXPROCS=%d: %+v", procs, got)
+		}
+	}
+}
+
+func TestPanicUnderALockEndsTheCheck(t *testing.T) {
+	var mu sync.Mutex
+	defer mu.Unlock()
+	locked := make(chan struct{})
+	found := failuresOf(check{run: race(1, func(*worker) {
+		mu.Lock()
+		close(locked)
+		panic("boom")
+	}, func(*worker) {
+		<-locked
+		mu.Lock()
+		defer mu.Unlock()
+	})}, newLockedSpec)
+	if len(found) != 1 || !strings.Contains(found[0].Text, "worker 0 panicked: boom") {
+		t.Errorf("got %v", found)
+	}
+}
+
+// A lying manager has one snapshot that gives the wrong answer about one xid, once the script has ended.
+type lying struct {
+	core.Manager
+	snapshot, taken int
+	xid             core.Xid
+	ended           bool
+}
+
+type lyingView struct {
+	core.View
+	m *lying
+}
+
+func (m *lying) Snapshot(self core.Xid) core.Snapshot {
+	view, owner, _, _, at := m.Manager.Snapshot(self).Parts()
+	if m.taken++; m.taken == m.snapshot {
+		view = lyingView{view, m}
+	}
+	return core.NewSnapshot(view, owner, 1, m.PeekNext(), at)
+}
+
+func (v lyingView) Lookup(x core.Xid, at uint64) (bool, error) {
+	yes, err := v.View.Lookup(x, at)
+	return yes != (v.m.ended && x == v.m.xid), err
+}
+
+// askAgain records only some answers. Each single wrong one must be among them.
+func TestEveryLateAnswerCounts(t *testing.T) {
+	const snapshots = 9
+	for snapshot := 1; snapshot <= snapshots; snapshot++ {
+		for xid := core.None; xid <= 3; xid++ {
+			m := &lying{Manager: newLockedSpec(), snapshot: snapshot, xid: xid}
+			found := failuresOf(check{run: func(t *trial) {
+				r := t.newRecording(m, 1, 0, 0)
+				r.run(1, func(w *worker) {
+					x, y, _ := w.begin(), w.begin(), w.begin()
+					reads(3)(w)
+					w.commit(x)
+					reads(3)(w)
+					w.rollback(y)
+					reads(3)(w)
+				})
+				m.ended = true
+				t.judge(r.end())
+			}}, newLockedSpec)
+			if (len(found) > 0) != (xid != core.None) {
+				t.Errorf("snapshot %d lies about xid %d: got %v", snapshot, xid, found)
+			}
+		}
+	}
+}
+
+// A garbling manager gives results that no history can hold.
+type garbling struct{ core.Manager }
+
+func (garbling) Status(core.Xid) core.Status { return 99 }
+func (garbling) Commit(core.Xid) error       { return context.Canceled }
+
+func TestResultOutsideTheContractFails(t *testing.T) {
+	for want, do := range map[string]script{"a status": func(w *worker) { w.status(1) }, "does not allow": writes(1)} {
+		found := failuresOf(check{run: race(1, do)}, func() core.Manager { return garbling{newLockedSpec()} })
+		if !slices.ContainsFunc(found, func(f Failure) bool { return strings.Contains(f.Text, want) }) {
+			t.Errorf("got %v, want %q", found, want)
+		}
+	}
+}
+
+func TestOverlaps(t *testing.T) {
+	op := func(call, ret int64) history.Op { return history.Op{Call: call, Return: ret} }
+	for _, c := range []struct {
+		ops  []history.Op
+		want int
+	}{
+		{nil, 0},
+		{[]history.Op{op(1, 2), op(3, 4)}, 0},
+		{[]history.Op{op(1, 3), op(2, 4)}, 2},
+		{[]history.Op{op(1, 10), op(2, 3), op(4, 5), op(11, 12)}, 3},
+	} {
+		if got := overlaps(c.ops); got != c.want {
+			t.Errorf("%v: %d overlap, want %d", c.ops, got, c.want)
+		}
+	}
+}
