@@ -52,7 +52,9 @@ func (k *machine) xid(b byte) core.Xid {
 	case n < 232 && len(k.known) > 0:
 		return k.known[n%len(k.known)]
 	default:
-		corners := [...]core.Xid{core.None, k.next, k.next - 1, k.next + 1, 1, core.MaxXid, core.MaxXid + 1, ^core.Xid(0), k.next / 2}
+		corners := [...]core.Xid{
+			core.None, k.next, k.next - 1, k.next + 1, 1, core.MaxXid, core.MaxXid + 1, ^core.Xid(0), k.next / 2,
+		}
 		return corners[n%len(corners)]
 	}
 }

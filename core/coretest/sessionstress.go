@@ -11,7 +11,8 @@ import (
 // sessionStress runs real threads on a [core.SessionsOnly], each with one session. Package onerow checks the horizon.
 var sessionStress = layer{"Stress", []check{
 	{"concurrent sessions give a valid history", 0, race(80, transacts(40), transacts(40), transacts(40), vacuums(80))},
-	{"a horizon is computed while a guard is taken or released", 0, race(80, commitsAndVacuums(40), guards(40), guards(20))},
+	{"a horizon is computed while a guard is taken or released", 0,
+		race(80, commitsAndVacuums(40), guards(40), guards(20))},
 	{"each thread's own results satisfy the contract", 0, freeSessions},
 }, false}
 

@@ -56,7 +56,8 @@ func newClient(s *script, open func() core.Manager) *client {
 		script: s, open: open, traits: traitsOf(m),
 		xids:     make([]core.Xid, len(s.vars)),
 		keyLocks: make([]sched.Mutex, len(s.keys)),
-		setup:    make([]follow.Answer, len(s.setup)), threads: make([]follow.Answer, ops), end: make([]follow.Answer, len(s.end)),
+		setup:    make([]follow.Answer, len(s.setup)), threads: make([]follow.Answer, ops),
+		end:       make([]follow.Answer, len(s.end)),
 		opened:    map[string]core.Session{},
 		setupNext: make([]core.Xid, len(s.setup)), endNext: make([]core.Xid, len(s.end)),
 	}

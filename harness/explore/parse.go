@@ -124,7 +124,8 @@ func (p *parser) step(word string, args []string) (step, error) {
 	}
 	i := slices.Index(operationNames, opName)
 	if i < 0 {
-		return step{}, fmt.Errorf("%q is not an operation; the operations are %s", opName, strings.Join(operationNames, ", "))
+		all := strings.Join(operationNames, ", ")
+		return step{}, fmt.Errorf("%q is not an operation; the operations are %s", opName, all)
 	}
 	o := &operations[i]
 	st := step{Call: follow.Call{Op: follow.Op(i), Dst: -1}, via: via}

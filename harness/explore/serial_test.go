@@ -31,7 +31,9 @@ func TestSerialAnswers(t *testing.T) {
 		return func(a *follow.Answer, _ core.Xid) { a.Status = s }
 	}
 	misuse := func(k follow.ErrorKind, x core.Xid, s core.Status) func(*follow.Answer, core.Xid) {
-		return func(a *follow.Answer, _ core.Xid) { *a = follow.Answer{Refused: follow.Refusal{Kind: k, Xid: x, Status: s}} }
+		return func(a *follow.Answer, _ core.Xid) {
+			*a = follow.Answer{Refused: follow.Refusal{Kind: k, Xid: x, Status: s}}
+		}
 	}
 	for _, c := range []struct {
 		what, text string

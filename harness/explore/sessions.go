@@ -17,8 +17,8 @@ import (
 
 // sessionOps are the operations of a session. Close is a Release that also closes the session.
 var sessionOps = map[string]follow.Op{
-	"Begin": follow.Begin, "Commit": follow.Commit, "Rollback": follow.Rollback, "Retain": follow.Retain, "Release": follow.Release, "Close": follow.Release,
-	"CommitCSN": follow.CommitCSN,
+	"Begin": follow.Begin, "Commit": follow.Commit, "Rollback": follow.Rollback,
+	"Retain": follow.Retain, "Release": follow.Release, "Close": follow.Release, "CommitCSN": follow.CommitCSN,
 }
 
 var errSessionMisuse = errors.New("misuse of a session")

@@ -12,7 +12,10 @@ import (
 // the horizon. OldestRequired stands for Horizon. Only the program's own operations are checked, as with
 // [Program.Asked], because the final questions are plain calls. In their place, the horizon must catch up.
 
-var sessionsOnlyOps = []follow.Op{follow.Begin, follow.Commit, follow.Rollback, follow.Includes, follow.Scan, follow.Retain, follow.Release, follow.OldestRequired}
+var sessionsOnlyOps = []follow.Op{
+	follow.Begin, follow.Commit, follow.Rollback, follow.Includes, follow.Scan, follow.Retain, follow.Release,
+	follow.OldestRequired,
+}
 
 // forSessions returns the managers and the script to run if the managers offer only sessions.
 func forSessions(s *script, open func() core.Manager) (*script, func() core.Manager) {
