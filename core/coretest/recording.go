@@ -81,7 +81,7 @@ func (r *recording) run(rounds int, scripts ...script) {
 		if failure := <-ended; failure != "" {
 			close(failed)
 			awaitBriefly(ended, len(scripts)-i-1)
-			r.t.Fatalf("seed %d: %s", r.seed, failure)
+			r.t.Fatalf("%s", failure)
 		}
 	}
 }
@@ -141,22 +141,28 @@ func (t *trial) judge(ended ...*recording) (ops, overlapping int) {
 		wg.Go(func() {
 			h, result := r.recorder.Take(), &results[i]
 			result.ops, result.overlapping = len(h.Ops), overlaps(h.Ops)
-			if result.err = cmp.Or(r.recorder.Err(), h.Validate()); result.err != nil {
-				return
-			}
-			if v := checker.Check(h).Violation; v != nil {
-				result.err = errors.New(v.Text)
-			}
+			result.err = cmp.Or(r.recorder.Err(), objection(h))
 		})
 	}
 	wg.Wait()
-	for i, result := range results {
+	for _, result := range results {
 		if t.ops += result.ops; result.err != nil {
-			t.Fatalf("seed %d: %v", ended[i].seed, result.err)
+			t.Fatalf("%v", result.err)
 		}
 		ops, overlapping = ops+result.ops, overlapping+result.overlapping
 	}
 	return ops, overlapping
+}
+
+// objection returns what is wrong with h, or nil.
+func objection(h *history.History) error {
+	if err := h.Validate(); err != nil {
+		return fmt.Errorf(`the manager returned a malformed result ("hides" is a result of InProgress): %w`, err)
+	}
+	if v := checker.Check(h).Violation; v != nil {
+		return errors.New(v.Text)
+	}
+	return nil
 }
 
 // overlaps counts the operations during which another one was running. ops are in the order of their calls.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xidlab/core"
@@ -29,8 +30,8 @@ func TestSessionStressFindsRaces(t *testing.T) {
 		open  func() core.Manager
 		want  string
 	}{
-		{valid, enginetest.Options{Bug: enginetest.EarlyPublication}.New, "seed "},
-		{valid, enginetest.Xids{Bug: enginetest.LateActive}.New, "seed "},
+		{valid, enginetest.Options{Bug: enginetest.EarlyPublication}.New, "xbench explore name the calls"},
+		{valid, enginetest.Xids{Bug: enginetest.LateActive}.New, "xbench explore name the calls"},
 		{horizon, enginetest.Options{Bug: enginetest.LateRegistration}.New, "found: Horizon returned"},
 		{horizon, enginetest.Options{Bug: enginetest.LateRegistration, OneWriter: true}.New, "found: Horizon returned"},
 		{horizon, enginetest.Xids{Bug: enginetest.LateXmin}.New, "found: Horizon returned"},
@@ -149,6 +150,103 @@ func TestEveryLateAnswerCounts(t *testing.T) {
 				t.Errorf("snapshot %d lies about xid %d: got %v", snapshot, xid, found)
 			}
 		}
+	}
+}
+
+// A forgetting manager's guards list no xid as in progress after their release.
+type forgetting struct{ *rwmutex.Manager }
+
+type forgettingGuard struct {
+	core.View
+	guard    core.Guard
+	released bool
+}
+
+func (m forgetting) Collapses() bool { return false }
+
+func (m forgetting) Retain(self core.Xid) core.Guard {
+	g := &forgettingGuard{guard: m.Manager.Retain(self)}
+	view, owner, low, high, at := g.guard.Parts()
+	g.View = view
+	return core.NewGuard(core.NewSnapshot(g, owner, low, high, at), g, 0)
+}
+
+func (g *forgettingGuard) Release(uint64) bool { g.released = true; return g.guard.Release() }
+
+func (g *forgettingGuard) InProgress(low, high core.Xid, at uint64) (core.XidSet, error) {
+	if g.released {
+		return nil, nil
+	}
+	return g.View.InProgress(low, high, at)
+}
+
+// Each guard here answers rightly at first.
+func TestGuardsAreAskedAgain(t *testing.T) {
+	plain := func(w *worker) {
+		x := w.begin()
+		w.retain(core.None)()
+		w.rollback(x)
+	}
+	inSession := func(w *worker) {
+		writer, reader := w.calls.Open(), w.calls.Open()
+		x, _ := writer.Begin()
+		w.publish(x)
+		release := w.retainIn(reader)
+		_ = writer.Commit()
+		release()
+		writer.Close()
+		reader.Close()
+	}
+	for i, c := range []struct {
+		do    script
+		open  func() core.Manager
+		fails bool
+	}{
+		{plain, func() core.Manager { return rwmutex.New() }, false},
+		{plain, func() core.Manager { return forgetting{rwmutex.New()} }, true},
+		{inSession, enginetest.Xids{}.New, false},
+		{inSession, enginetest.Xids{Bug: enginetest.LiveSet}.New, true},
+	} {
+		if found := failuresOf(check{run: race(1, c.do)}, c.open); (len(found) > 0) != c.fails {
+			t.Errorf("case %d: got %v", i, found)
+		}
+	}
+}
+
+// A meeting manager makes two calls of Status wait for each other.
+type meeting struct {
+	core.Manager
+	place chan struct{}
+}
+
+func (m meeting) Status(x core.Xid) core.Status {
+	select {
+	case m.place <- struct{}{}:
+	case <-m.place:
+	}
+	return m.Manager.Status(x)
+}
+
+func TestRoundsDoubleOnlyWithoutOverlap(t *testing.T) {
+	open := func() core.Manager { return meeting{newLockedSpec(), make(chan struct{})} }
+	rounds := 0
+	failuresOf(check{run: race(1, func(w *worker) { rounds++; w.status(1) }, func(w *worker) { w.status(1) })}, open)
+	overlapping := rounds
+	failuresOf(check{run: race(1, func(w *worker) { rounds++; w.peek(); w.peek() })}, open)
+	if alone := rounds - overlapping; overlapping != 16 || alone != 32 {
+		t.Errorf("%d rounds with overlap and %d without, want 16 and 32", overlapping, alone)
+	}
+}
+
+func TestSlowCommitsShortenTheSessionStress(t *testing.T) {
+	for _, c := range sessionStress.checks {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			found := record(c.name, c, enginetest.Xids{Flush: 10 * time.Millisecond}.New)
+			if took := time.Since(began); len(found.failures) > 0 || took < sessionTime || took > 2*sessionTime {
+				t.Errorf("%s: %v after %v", c.name, found.failures, took)
+			}
+		})
 	}
 }
 

@@ -1,6 +1,7 @@
 package coretest
 
 import (
+	"iter"
 	"runtime"
 	"time"
 
@@ -10,11 +11,39 @@ import (
 
 // sessionStress runs real threads on a [core.SessionsOnly], each with one session. Package onerow checks the horizon.
 var sessionStress = layer{"Stress", []check{
-	{"concurrent sessions give a valid history", 0, race(80, transacts(40), transacts(40), transacts(40), vacuums(80))},
+	{"concurrent sessions give a valid history", 0,
+		onSessions(race(80, transacts(40), transacts(40), transacts(40), vacuums(80)))},
 	{"a horizon is computed while a guard is taken or released", 0,
-		race(80, commitsAndVacuums(40), guards(40), guards(20))},
-	{"each thread's own results satisfy the contract", 0, freeSessions},
+		onSessions(race(80, commitsAndVacuums(40), guards(40), guards(20)))},
+	{"each thread's own results satisfy the contract", 0, onSessions(freeSessions)},
 }, false}
+
+// sessionTime shortens a check for a manager whose calls wait, as for a flush. Such calls overlap anyway.
+const sessionTime = time.Second
+
+const sessionAdvice = "\nThese xids may be an adapter's. xbench check and xbench explore name the calls of an engine."
+
+// onSessions limits the time of a check, and adds advice to its failure.
+func onSessions(run func(*trial)) func(*trial) {
+	return func(t *trial) {
+		t.deadline, t.reporter = time.Now().Add(sessionTime), advising{t.reporter}
+		run(t)
+	}
+}
+
+type advising struct{ reporter }
+
+func (a advising) Fatalf(format string, args ...any) {
+	a.reporter.Fatalf(format+sessionAdvice, args...)
+}
+
+// upTo counts to n, or until the deadline of the check.
+func (t *trial) upTo(n int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for i := 0; i < n && (i%8 > 0 || time.Now().Before(t.deadline)) && yield(i); i++ {
+		}
+	}
+}
 
 // transacts runs transactions that take their guard before Begin, after it or not at all. If the manager allows only
 // one writer, the other threads read.
@@ -25,7 +54,7 @@ func transacts(n int) script {
 			return
 		}
 		s := w.calls.Open()
-		for range n {
+		for range w.t.upTo(n) {
 			release, guardAt := func() {}, w.rng.IntN(3)
 			if guardAt == 0 {
 				release = w.retainIn(s)
@@ -51,7 +80,7 @@ func transacts(n int) script {
 func guards(n int) script {
 	return func(w *worker) {
 		s := w.calls.Open()
-		for range n {
+		for range w.t.upTo(n) {
 			w.retainIn(s)()
 		}
 		s.Close()
@@ -63,12 +92,12 @@ func guards(n int) script {
 func commitsAndVacuums(n int) script {
 	return func(w *worker) {
 		s := w.calls.Open()
-		for range n {
+		for range w.t.upTo(n) {
 			if x, err := s.Begin(); err == nil {
 				w.publish(x)
 			}
 			_ = s.Commit()
-			vacuums(1)(w)
+			w.vacuum()
 		}
 		s.Close()
 	}
@@ -76,11 +105,15 @@ func commitsAndVacuums(n int) script {
 
 func vacuums(n int) script {
 	return func(w *worker) {
-		for range n {
-			w.m.(core.SessionsOnly).Design.Horizon()
-			w.pause()
+		for range w.t.upTo(n) {
+			w.vacuum()
 		}
 	}
+}
+
+func (w *worker) vacuum() {
+	w.m.(core.SessionsOnly).Design.Horizon()
+	w.pause()
 }
 
 // retainIn takes the guard of a session. It asks that guard at once and again before the release, but never later.
@@ -99,16 +132,16 @@ func (w *worker) retainIn(s core.Session) (release func()) {
 }
 
 // freeSessions is freeRunning for sessions. Its threads run for many time slices without a pause, so their calls
-// overlap also on a busy machine. The time limit only shortens it for a manager whose calls wait.
+// overlap also on a busy machine.
 func freeSessions(t *trial) {
-	const threads, limit = 4, 2 * time.Second
-	m, began, each := onerow.Wrap(t.m), time.Now(), 20_000
+	const threads = 4
+	m, each := onerow.Wrap(t.m), 20_000
 	if t.short {
 		each /= 3 // a tenth would fit into one time slice
 	}
 	t.unrecorded(m, threads, 0, func(r *runner, thread int) {
 		s := core.Open(m)
-		for i := 0; i < each && (i%16 > 0 || time.Since(began) < limit); i++ {
+		for i := range t.upTo(each) {
 			r.transact(s, thread < t.maxOpen, i%8 == 0)
 		}
 		s.Close()
@@ -137,7 +170,9 @@ func (r *runner) transact(s core.Session, writes, aborts bool) {
 		r.succeeds("Release", s.Release())
 		after, err := s.Retain()
 		r.succeeds("Retain", err)
-		r.claim(after.Includes(x) != aborts, "a new guard includes xid %d: %v, want %v", x, aborts, !aborts)
+		included := after.Includes(x)
+		r.claim(included || aborts, "a new guard does not include xid %d, which the thread has committed", x)
+		r.claim(!included || !aborts, "a new guard includes xid %d, which the thread has rolled back", x)
 	}
 	r.succeeds("Release", s.Release())
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"xidlab/core"
 	wrong "xidlab/internal/horizon"
@@ -30,7 +31,8 @@ type trial struct {
 	ops   int
 	names int // of snapshots
 
-	sessions int // opened so far
+	sessions int       // opened so far
+	deadline time.Time // see onSessions
 
 	passed core.Xid // the exact horizon, if the last one was wrong
 	lagged bool     // the last horizon may have been below the exact one

@@ -18,9 +18,8 @@ type worker struct {
 
 // A round is what a worker has made in one run of its script.
 type round struct {
-	xids      []core.Xid
-	snaps     []core.Snapshot // in the order in which it took them
-	unguarded []core.Snapshot
+	xids  []core.Xid
+	snaps []core.Snapshot // in the order in which it took them
 }
 
 func (w *worker) round() *round { return &w.rounds[len(w.rounds)-1] }
@@ -77,8 +76,7 @@ func (w *worker) pin(x core.Xid) (unpin func()) {
 func (w *worker) snapshot(self core.Xid) {
 	s := w.next().Snapshot(self)
 	w.probe(s, 0, 1)
-	r := w.round()
-	r.snaps, r.unguarded = append(r.snaps, s), append(r.unguarded, s)
+	w.round().snaps = append(w.round().snaps, s)
 }
 
 func (w *worker) retain(self core.Xid) (release func()) {
@@ -86,7 +84,9 @@ func (w *worker) retain(self core.Xid) (release func()) {
 	w.probe(g.Snapshot, 0, 1)
 	w.round().snaps = append(w.round().snaps, g.Snapshot)
 	return func() {
-		_, _ = w.calls.InProgress(g.Snapshot)
+		if core.Collapses(w.m) { // the snapshot may be too old in the end
+			_, _ = w.calls.InProgress(g.Snapshot)
+		}
 		w.next().Release(g)
 	}
 }
@@ -106,8 +106,8 @@ func (w *worker) probe(s core.Snapshot, turns ...int) {
 // askAgain asks each snapshot about every transaction of its round, after all threads have ended.
 func (w *worker) askAgain() {
 	for i, own := range w.rounds {
-		for _, s := range own.unguarded {
-			_, _ = w.calls.InProgress(s)
+		for _, s := range own.snaps {
+			calls.InProgressAfterRelease(&w.calls, s)
 		}
 		var xids []core.Xid
 		for _, other := range w.workers {

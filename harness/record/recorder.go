@@ -33,8 +33,14 @@ type Recorder struct {
 }
 
 // A Worker forwards the calls of one goroutine to a manager, and records their arguments and results. It implements
-// [core.Manager], [core.Opener] and every capability but [core.Serializer]. For all its methods, such as Full and
-// Pause, run go doc -all xidlab/internal/recorder Worker.
+// [core.Manager], [core.Opener] and every capability but [core.Serializer]. The methods of a capability that the
+// manager lacks panic.
+//
+// The snapshots and guards that a Worker returns belong to its goroutine too. To use those of another worker, call
+// Lookup, Scan, InProgress or Release on the current goroutine's Worker. That goroutine calls Pause before each
+// [Recorder.Take], and should do so soon once Full reports true. For all methods, run
+//
+//	go doc -all xidlab/internal/recorder Worker
 type Worker struct{ worker }
 
 type worker = recorder.Worker

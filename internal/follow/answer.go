@@ -18,13 +18,33 @@ type Answer struct {
 	Refused Refusal
 	Err     error                    // the cause of Refused
 	Why     *core.SerializationError // of a serialization failure
+
+	kinds uint16 // a bit for each ErrorKind that Err wraps; Refused has only the first
 }
 
 // Clear resets a, but keeps its memory.
 func (a *Answer) Clear() { *a = Answer{Set: a.Set[:0]} }
 
 // Refuse notes the error of the call, which may be nil.
-func (a *Answer) Refuse(err error) { a.Refused, a.Err = refusalOf(err), err }
+func (a *Answer) Refuse(err error) {
+	if err == nil {
+		return
+	}
+	a.Refused, a.Err = refusalOf(err), err
+	for kind := NotActive; kind < Undefined; kind++ {
+		if errors.Is(err, contractErrors[kind]) {
+			a.kinds |= 1 << kind
+		}
+	}
+}
+
+// is reports whether the error is of a kind, in the sense of errors.Is.
+func (a *Answer) is(kind ErrorKind) bool { return a.Refused.Kind == kind || a.kinds&(1<<kind) != 0 }
+
+// matches reports whether the error is of the wanted kind, and names the wanted xid and status.
+func (a *Answer) matches(want Refusal) bool {
+	return a.is(want.Kind) && a.Refused.Xid == want.Xid && a.Refused.Status == want.Status
+}
 
 // OK reports whether the call has returned no error.
 func (a *Answer) OK() bool { return a.Refused.Kind == noError }
@@ -55,6 +75,10 @@ const (
 	Undefined // any other error
 )
 
+func (k ErrorKind) namesXid() bool {
+	return k != TooOld && k != Foreign && k != Serialization && k != Undefined
+}
+
 var contractErrors = [...]error{
 	NotActive: core.ErrNotActive, Unallocated: core.ErrUnallocated, NotCommitted: core.ErrNotCommitted,
 	Duplicate: core.ErrDuplicate, XidRange: core.ErrXidRange, TooOld: core.ErrTooOld, Foreign: core.ErrForeign,
@@ -82,10 +106,10 @@ func refusalOf(err error) (r Refusal) {
 }
 
 func (r Refusal) String() string {
-	switch r.Kind {
-	case noError:
+	switch {
+	case r.Kind == noError:
 		return "ok"
-	case TooOld, Foreign, Serialization, Undefined:
+	case !r.Kind.namesXid():
 		return contractErrors[r.Kind].Error()
 	}
 	return fmt.Sprintf("refused: %s is %v (%v)", Name(r.Xid), r.Status, contractErrors[r.Kind])
@@ -102,6 +126,7 @@ func (a *Answer) Append(buf []byte) []byte {
 	buf = append(buf, flags, byte(a.Refused.Kind), byte(a.Refused.Status), byte(len(a.Set)))
 	if !a.OK() {
 		buf = binary.AppendUvarint(buf, uint64(a.Refused.Xid))
+		buf = binary.AppendUvarint(buf, uint64(a.kinds))
 	}
 	for _, x := range a.Set {
 		buf = binary.AppendUvarint(buf, uint64(x))
@@ -177,8 +202,11 @@ func (a *Answer) Text(op Op) string {
 
 // outcome returns "ok" or the error.
 func (a *Answer) outcome() string {
-	if a.Refused.Kind == Undefined {
+	switch _, named := errors.AsType[*core.XidError](a.Err); {
+	case a.Refused.Kind == Undefined:
 		return fmt.Sprintf("%v: %q", a.Refused, a.Err)
+	case a.Err != nil && !named && a.Refused.Kind.namesXid():
+		return fmt.Sprintf("the error %q, which is no *core.XidError", a.Err)
 	}
 	return a.Refused.String()
 }

@@ -236,7 +236,7 @@ func (f *Follower) finish(x core.Xid, a *Answer, do func(core.Xid) error) bool {
 
 func (f *Follower) same(a *Answer, err error) bool {
 	want := refusalOf(err)
-	return a.Refused == want || f.no("%v", want)
+	return a.matches(want) || f.no("%v", want)
 }
 
 func (f *Follower) sameTruth(a *Answer, want bool) bool { return a.Yes == want || f.no("%v", want) }
@@ -254,7 +254,7 @@ func (f *Follower) group(a *Answer, xs []core.Xid) bool {
 	if err := f.Spec.CommitGroup(xs...); err == nil {
 		allowed = append(allowed, Refusal{})
 	}
-	return slices.Contains(allowed, a.Refused) || f.no("%v", allowed[0])
+	return slices.ContainsFunc(allowed, a.matches) || f.no("%v", allowed[0])
 }
 
 // refusals returns all reasons not to commit xs together. It examines the xids before from only for duplicates.
@@ -292,15 +292,15 @@ func (f *Follower) sameSnapshot(c *Call, a *Answer) bool {
 
 func (f *Follower) retainSnapshot(c *Call, a *Answer) bool {
 	s := f.Snaps[c.Of]
-	mayRefuse := f.may((*spec.Manager).MayRefuse, s, a.Refused.Kind)
+	mayRefuse := f.may((*spec.Manager).MayRefuse, s, a.is(TooOld))
 	g, err := f.Spec.RetainSnapshot(s)
 	switch want := refusalOf(err); {
 	case a.OK() && err == nil:
 		f.hold(c, g)
 		return f.sameSnapshot(c, a)
-	case a.Refused.Kind == want.Kind:
+	case a.is(want.Kind):
 		return true
-	case a.Refused.Kind == TooOld && mayRefuse && want.Kind != Foreign:
+	case a.is(TooOld) && mayRefuse && want.Kind != Foreign:
 		g.Release()
 		return true
 	default:
@@ -310,7 +310,7 @@ func (f *Follower) retainSnapshot(c *Call, a *Answer) bool {
 
 // MayForget reports whether a lookup in s, a snapshot of the specification, may return ErrTooOld.
 func (f *Follower) MayForget(s core.Snapshot) bool {
-	return f.may((*spec.Manager).MayForget, s, TooOld)
+	return f.may((*spec.Manager).MayForget, s, true)
 }
 
 func (f *Follower) lookup(s core.Snapshot, x core.Xid, a *Answer) bool {
@@ -319,9 +319,9 @@ func (f *Follower) lookup(s core.Snapshot, x core.Xid, a *Answer) bool {
 		want = f.includesAside(s, x, want, a.Yes)
 	}
 	switch {
-	case a.Refused.Kind == TooOld:
+	case a.is(TooOld):
 		return f.MayForget(s) || f.no("%v", want)
-	case a.Refused.Kind != refusalOf(err).Kind:
+	case !a.is(refusalOf(err).Kind):
 		return f.no("%v", refusalOf(err))
 	}
 	return f.sameTruth(a, want)
@@ -330,9 +330,9 @@ func (f *Follower) lookup(s core.Snapshot, x core.Xid, a *Answer) bool {
 func (f *Follower) inProgress(s core.Snapshot, a *Answer) bool {
 	want, err := s.InProgress()
 	switch {
-	case a.Refused.Kind == TooOld:
+	case a.is(TooOld):
 		return f.MayForget(s) || f.no("%s", Names(want))
-	case a.Refused.Kind != refusalOf(err).Kind:
+	case !a.is(refusalOf(err).Kind):
 		return f.no("%v", refusalOf(err))
 	case f.Ordered:
 		return slices.Equal(a.Set, want) || f.no("%s", Names(want))

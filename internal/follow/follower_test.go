@@ -25,6 +25,10 @@ func (l line) but(spoil func(*spec.Manager, *Answer)) line { l.spoil = spoil; re
 
 func (l line) gives(a Answer) line { return l.but(func(_ *spec.Manager, got *Answer) { *got = a }) }
 
+func (l line) fails(err error) line {
+	return l.but(func(_ *spec.Manager, a *Answer) { a.Clear(); a.Refuse(err) })
+}
+
 // rejection returns why a follower rejects the lines, or "". It uses the follower as the conformance suite does.
 func rejection(of Traits, lines []line) string {
 	m, client, f := spec.New(), NewClient(of, 3, 0), New(of, 3, 0)
@@ -57,6 +61,7 @@ func rejection(of Traits, lines []line) string {
 func TestGuessingAndWatching(t *testing.T) {
 	reserving := do(Begin).but(func(m *spec.Manager, _ *Answer) { m.Reserve(4) }) // 2 and 3
 	discards := func(m *spec.Manager, a *Answer) { m.GiveUp(2); a.Set = core.XidSet{1, 3} }
+	twoErrors := errors.Join(core.ErrNotActive, core.FinishError("commit", 1, core.Unallocated))
 	snap := do(Snapshot).to(1)
 	for _, c := range []struct {
 		name               string
@@ -93,6 +98,13 @@ func TestGuessingAndWatching(t *testing.T) {
 			[]line{do(RetainSnapshot).of(2).gives(Answer{Refused: Refusal{Kind: TooOld}})}, "manager", "manager"},
 		{"a finished xid is a duplicate", []line{do(AllocateCommitted),
 			do(CommitGroup, 1, 1).gives(Answer{Refused: Refusal{Duplicate, 1, core.Committed}})}, "", ""},
+		{"a horizon is too low", []line{do(AllocateCommitted), do(OldestRequired).gives(Answer{X: 1, Yes: true})},
+			"too low", "too low"},
+		{"an error wraps a second one", []line{do(Commit, 1).fails(twoErrors), do(CommitGroup, 1).fails(twoErrors)}, "", ""},
+		{"both are wrong", []line{do(Begin), do(Commit, 1).fails(twoErrors)}, "ok", "ok"},
+		{"it names another xid", []line{do(Commit, 2).fails(twoErrors)}, "2 is unallocated", "2 is unallocated"},
+		{"too old wraps a second error", []line{snap, do(AllocateCommitted),
+			do(RetainSnapshot).of(1).to(2).fails(errors.Join(core.ErrNotActive, core.ErrTooOld))}, "", ""},
 		{"a single xid is a duplicate", []line{do(Begin),
 			do(CommitGroup, 1).gives(Answer{Refused: Refusal{Duplicate, 1, core.Active}})}, "ok", "ok"},
 	} {
@@ -129,8 +141,18 @@ func TestManagerCannotChangeACall(t *testing.T) {
 	if client.Do(&call, &a); !slices.Equal(call.Xids, []core.Xid{1, 2}) {
 		t.Errorf("the call now has %v", call.Xids)
 	}
-	if text := a.Text(call.Op); !strings.Contains(text, `does not define: "disk full"`) {
-		t.Errorf("the answer is %s", text)
+}
+
+func TestTextQuotesAnErrorThatNamesNoXid(t *testing.T) {
+	for err, want := range map[error]string{
+		errors.New("disk full"): `an error that the contract does not define: "disk full"`,
+		core.ErrNotActive:       `the error "not active", which is no *core.XidError`,
+		core.ErrTooOld:          core.ErrTooOld.Error(),
+	} {
+		var a Answer
+		if a.Refuse(err); a.Text(Commit) != want {
+			t.Errorf("got %s, want %s", a.Text(Commit), want)
+		}
 	}
 }
 

@@ -184,13 +184,13 @@ func (r freer) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
 	return r.f.Spec.ReservesUniqueKey(xmin, xmax, own)
 }
 
-// may reports whether rule lets the manager call s too old. If that is its answer, the manager may also have discarded
+// may reports whether rule lets the manager call s too old. If it says so, the manager may also have discarded
 // an aside after s. Reserved xids lie next to those that it hands out.
-func (f *Follower) may(rule func(*spec.Manager, core.Snapshot) bool, s core.Snapshot, answer ErrorKind) bool {
+func (f *Follower) may(rule func(*spec.Manager, core.Snapshot) bool, s core.Snapshot, saysTooOld bool) bool {
 	if rule(f.Spec, s) {
 		return true
 	}
-	if !f.guesses() || answer != TooOld {
+	if !f.guesses() || !saysTooOld {
 		return false
 	}
 	// The order is ascending, because an xid beyond the bound moves the bound, which the manager may contradict later.

@@ -45,7 +45,7 @@ func (f *Follower) commitSerializable(c *Call, a *Answer) bool {
 	if slices.ContainsFunc(c.Keys.Vault, func(k core.VaultKey) bool { return k.Whole }) {
 		allowed = append(allowed, Refusal{WholeScope, x, f.Spec.Status(x)})
 	}
-	if !a.OK() && slices.Contains(allowed, a.Refused) {
+	if !a.OK() && slices.ContainsFunc(allowed, a.matches) {
 		return true
 	}
 	if err := f.Spec.CommitSerializable(x, c.Keys, c.Xids[1:]...); err != nil {

@@ -220,6 +220,12 @@ func (w *Worker) InProgress(s core.Snapshot) (core.XidSet, error) {
 	return w.inProgress(v)
 }
 
+// InProgressAfterRelease records the InProgress of a snapshot that w has taken, and that no guard protects any more.
+func InProgressAfterRelease(w *Worker, s core.Snapshot) {
+	v, _ := inside(s)
+	_, _ = w.inProgress(&view{w, v.origin, v.s, nil})
+}
+
 // ask asks s, which is the snapshot of v, perhaps with another owner.
 //
 // What it answers about others than its owner does not depend on when it is
