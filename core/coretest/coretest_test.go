@@ -72,6 +72,28 @@ func TestShrink(t *testing.T) {
 	t.Error("no seed of 50 found the mistake")
 }
 
+// A wasteful manager reserves so many xids at its first Begin, and then finds none.
+type wasteful struct {
+	*spec.Manager
+	reserves core.Xid
+}
+
+func (m wasteful) Begin() core.Xid {
+	m.Reserve(m.PeekNext() + m.reserves)
+	panic(core.ErrExhausted)
+}
+
+func TestExhaustionMayReserveTheLastXids(t *testing.T) {
+	const left = 5
+	prog := []op{{code: opObserve, a: 255, b: left}, {code: opBegin}}
+	for reserves, right := range map[core.Xid]bool{left: true, left - 1: false, left + 1: false} {
+		found := runProgram(func() core.Manager { return wasteful{spec.New(), reserves} }, prog)
+		if (found == nil) != right {
+			t.Errorf("it reserves %d of %d xids: got %v", reserves, left, found)
+		}
+	}
+}
+
 // Programs survive the fuzzer's encoding, and every seed makes one.
 func TestProgramsAreBytes(t *testing.T) {
 	for seed := range uint64(100) {

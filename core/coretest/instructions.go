@@ -78,8 +78,8 @@ func onSnapshot(do func(k *machine, o op, slot int)) func(*machine, op) {
 func (k *machine) allocate(op follow.Op) {
 	x, ended := exhausted(func() core.Xid { return k.do(op).X })
 	if ended {
-		if next := k.client.Manager.PeekNext(); next <= core.MaxXid {
-			k.fail("%v() panics with ErrExhausted although PeekNext() = %s", op, follow.Name(next))
+		if next := k.client.Manager.PeekNext(); !k.want.Exhausted(next) {
+			k.fail("%v() panics with ErrExhausted, and PeekNext() = %s, want %s", op, follow.Name(next), k.want.Reason)
 		}
 		return
 	}

@@ -157,9 +157,7 @@ func (k *machine) audit() {
 		k.ask(follow.Status, 0, x)
 	}
 	k.ask(follow.OldestActive, 0)
-	for _, slot := range k.snaps {
-		k.everyLookup(slot)
-	}
+	k.everyLookup(k.snaps...)
 	if k.have.all(pins) {
 		for _, x := range k.known {
 			k.pinned(x)
@@ -172,13 +170,16 @@ func (k *machine) corners() []core.Xid {
 	return []core.Xid{core.None, k.next - 1, k.next, k.next + 1, core.MaxXid, core.MaxXid + 1, ^core.Xid(0)}
 }
 
-func (k *machine) everyLookup(slot int) {
+func (k *machine) everyLookup(slots ...int) {
 	xs := slices.Concat(k.known, k.corners())
-	if err := checkPage(k.client.Snaps[slot], pageOf(xs)); err != nil {
-		k.fail("s%d: %v", slot, err)
-	}
-	for _, x := range xs {
-		k.lookup(slot, x)
+	page := pageOf(xs)
+	for _, slot := range slots {
+		if err := checkPage(k.client.Snaps[slot], page); err != nil {
+			k.fail("s%d: %v", slot, err)
+		}
+		for _, x := range xs {
+			k.lookup(slot, x)
+		}
 	}
 }
 

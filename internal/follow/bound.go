@@ -59,6 +59,13 @@ func (f *Follower) Bound(next core.Xid) bool {
 	return true
 }
 
+// Exhausted follows an allocation that has panicked with ErrExhausted, after which PeekNext has returned next.
+// The call may have reserved the last xids.
+func (f *Follower) Exhausted(next core.Xid) bool {
+	f.certainty = boundUnknown
+	return next > core.MaxXid || f.no("a bound above MaxXid")
+}
+
 func (f *Follower) notBeyond(bound core.Xid) bool {
 	return f.no("no xid allocated at or above %s, the bound that ObserveCommitted set", Name(bound))
 }
