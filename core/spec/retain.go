@@ -145,13 +145,18 @@ func (m *Manager) passed(v *view, horizon core.Xid) bool {
 // hidden returns the smallest Xid that v hides and that has committed since.
 // (What has aborted is hidden from everybody; nobody needs its versions.)
 func (m *Manager) hidden(v *view) (core.Xid, bool) {
-	set := m.xids(func(x core.Xid, t *tx) bool { return !t.aborted && t.committed > v.at })
-	for _, g := range m.observed {
-		if g.at > v.at {
-			set = append(set, g.from)
+	least := core.MaxXid + 1
+	for _, t := range m.begun {
+		if !t.aborted && t.committed > v.at {
+			least = min(least, t.xid)
 		}
 	}
-	return oldest(set)
+	for _, g := range m.observed {
+		if g.at > v.at {
+			least = min(least, g.from)
+		}
+	}
+	return least, least <= core.MaxXid
 }
 
 func (m *Manager) own(s core.Snapshot) (*view, bool) {

@@ -185,7 +185,8 @@ func (t *taking) set(xs []uint64) []core.Xid {
 // that it answered before it did not come back, or was refused (see ask).
 func (t *taking) questions(o history.Op, e *entry, asked []uint64) {
 	if len(asked) > 0 {
-		maker := t.maker(e.of)
+		slices.Sort(asked) // this is faster than sorting the probes, which have duplicates
+		asked, maker := slices.Compact(asked), t.maker(e.of)
 		maker.Probes = slices.Grow(maker.Probes, len(asked))
 		for _, a := range asked {
 			maker.Probes = append(maker.Probes, history.Probe{Xid: core.Xid(a >> 1), Yes: a&1 == 1})
