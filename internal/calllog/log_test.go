@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"xidlab/core"
@@ -15,8 +16,8 @@ import (
 
 func logOf(m core.Manager) (*Log, core.Manager) {
 	only, _ := core.AsSessionsOnly(m)
-	var now int64
-	l := New(only, func() int64 { now++; return now })
+	var now atomic.Int64
+	l := New(only, func() int64 { return now.Add(1) })
 	return l, core.SessionsOnly{Design: l}
 }
 
