@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"xidlab/harness/history"
 	calls "xidlab/internal/recorder"
 	"xidlab/internal/test/enginetest"
+	"xidlab/internal/test/spectest"
 	"xidlab/variants/rwmutex"
 )
 
@@ -247,6 +249,20 @@ func TestSlowCommitsShortenTheSessionStress(t *testing.T) {
 				t.Errorf("%s: %v after %v", c.name, found.failures, took)
 			}
 		})
+	}
+}
+
+// The threads of each check must fit into the least limit with which that check is not skipped.
+func TestStressKeepsTheLimit(t *testing.T) {
+	for _, limit := range []int{2 * perThread, 3 * perThread} {
+		for _, c := range stresses {
+			for _, f := range failuresOf(c, func() core.Manager {
+				closed := new(atomic.Int64)
+				return &spectest.Engine{Full: rwmutex.New(), Period: 1, Sessions: limit, Declared: true, Closed: closed}
+			}) {
+				t.Errorf("limit %d: %v", limit, f)
+			}
+		}
 	}
 }
 
