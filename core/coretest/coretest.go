@@ -18,7 +18,7 @@
 // reports as the reason of a skip. A [core.Limiter] skips the checks that exceed its
 // limit. Each manager that has a method Close is closed. A [core.SessionsOnly] gets two layers instead of the
 // seven. "SessionsOnly" is sequential and may warn likewise. Its "Stress" gives each thread a session, and warns if
-// GOMAXPROCS is 1.
+// GOMAXPROCS is 1 or if a check stops at its limit of one second.
 // A [core.Sequencer] of either kind also gets the layer "Sequencer", and a [core.GuardLister] the layer "GuardLister".
 //
 // The suite cannot prove that every interleaving is correct. The stress layer sees only those that

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/core/xids"
+	"xidlab/example/starter"
 	"xidlab/harness/history"
 	calls "xidlab/internal/recorder"
 	"xidlab/internal/test/enginetest"
@@ -25,7 +27,19 @@ func failuresOf(c check, open func() core.Manager) []Failure {
 	return record(c.name, c, open).failures
 }
 
-func TestSessionStressFindsRaces(t *testing.T) {
+// A clairvoyant engine sees every transaction.
+type clairvoyant struct{ *starter.Engine }
+
+func (clairvoyant) Sees(starter.Snapshot, uint64) bool { return true }
+
+func newClairvoyant() core.Manager {
+	return core.SessionsOnly{Design: xids.Adapt(clairvoyant{starter.New()})}
+}
+
+// The fake clock keeps a busy machine from shortening a check.
+func TestSessionStressFindsRaces(t *testing.T) { synctest.Test(t, sessionStressFindsRaces) }
+
+func sessionStressFindsRaces(t *testing.T) {
 	valid, horizon, free := sessionStress.checks[0], sessionStress.checks[1], sessionStress.checks[2]
 	for _, c := range []struct {
 		check check
@@ -39,6 +53,7 @@ func TestSessionStressFindsRaces(t *testing.T) {
 		{horizon, enginetest.Xids{Bug: enginetest.LateXmin}.New, "found: Horizon returned"},
 		{horizon, enginetest.Options{Bug: enginetest.LostRelease}.New, "after the threads"},
 		{free, enginetest.Xids{Bug: enginetest.OldestActive}.New, "found: Horizon returned"},
+		{free, newClairvoyant, "which the thread began after it"},
 		{free, enginetest.Xids{Bug: enginetest.ShowsAborts, KeepsAborts: true}.New, "a new guard includes"},
 		{free, enginetest.Xids{Bug: enginetest.IdleZero}.New, "after the threads"},
 	} {
@@ -56,9 +71,11 @@ func TestSessionStressFindsRaces(t *testing.T) {
 func TestSessionsOnlyGetThreads(t *testing.T) {
 	open := enginetest.Xids{Bug: enginetest.LateActive}.New
 	var failed []string
-	for f := range Check(open) {
-		failed = append(failed, f.Check)
-	}
+	synctest.Test(t, func(*testing.T) {
+		for f := range Check(open) {
+			failed = append(failed, f.Check)
+		}
+	})
 	if len(failed) == 0 || !strings.HasPrefix(failed[0], "Stress/") {
 		t.Errorf("the failed checks are %q, want only some of Stress", failed)
 	}
@@ -77,7 +94,8 @@ func TestSessionsOnlyGetThreads(t *testing.T) {
 func TestOneProcessorIsAWarning(t *testing.T) {
 	for procs, want := range map[int]bool{1: true, 2: false} {
 		was := runtime.GOMAXPROCS(procs)
-		got := record("", sessionStress.checks[2], enginetest.Xids{}.New)
+		var got outcome
+		synctest.Test(t, func(*testing.T) { got = record("", sessionStress.checks[2], enginetest.Xids{}.New) })
 		runtime.GOMAXPROCS(was)
 		if len(got.failures) > 0 || strings.HasPrefix(got.lacks, warningPrefix) != want {
 			t.Errorf("GOMAXPROCS=%d: %+v", procs, got)
@@ -241,12 +259,16 @@ func TestRoundsDoubleOnlyWithoutOverlap(t *testing.T) {
 }
 
 func TestSlowCommitsShortenTheSessionStress(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // one processor has its own warning
 	for _, c := range sessionStress.checks {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			found := record(c.name, c, enginetest.Xids{Flush: 10 * time.Millisecond}.New)
 			if took := time.Since(began); len(found.failures) > 0 || took < sessionTime || took > 2*sessionTime {
 				t.Errorf("%s: %v after %v", c.name, found.failures, took)
+			}
+			if !strings.HasPrefix(found.lacks, warningPrefix+"the threads stopped") {
+				t.Errorf("%s: a shortened check ends with %q", c.name, found.lacks)
 			}
 		})
 	}

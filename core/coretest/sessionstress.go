@@ -18,16 +18,18 @@ var sessionStress = layer{"Stress", []check{
 	{"each thread's own results satisfy the contract", 0, onSessions(freeSessions)},
 }, false}
 
-// sessionTime shortens a check for a manager whose calls wait, as for a flush. Such calls overlap anyway.
+// sessionTime shortens a check for a manager whose calls wait, as for a flush.
 const sessionTime = time.Second
 
 const sessionAdvice = "\nThese xids may be an adapter's. xbench check and xbench explore name the calls of an engine."
 
-// onSessions limits the time of a check, and adds advice to its failure.
+// onSessions limits the time of a check, and adds advice to its failure. A shortened check ends in a warning.
 func onSessions(run func(*trial)) func(*trial) {
 	return func(t *trial) {
 		t.deadline, t.reporter = time.Now().Add(sessionTime), advising{t.reporter}
-		run(t)
+		if run(t); t.shortened.Load() && t.behind == "" {
+			t.warn("the threads stopped after a second, before their last calls; xbench check can run longer")
+		}
 	}
 }
 
@@ -40,7 +42,14 @@ func (a advising) Fatalf(format string, args ...any) {
 // upTo counts to n, or until the deadline of the check.
 func (t *trial) upTo(n int) iter.Seq[int] {
 	return func(yield func(int) bool) {
-		for i := 0; i < n && (i%8 > 0 || time.Now().Before(t.deadline)) && yield(i); i++ {
+		for i := range n {
+			if i%8 == 0 && !time.Now().Before(t.deadline) {
+				t.shortened.Store(true)
+				return
+			}
+			if !yield(i) {
+				return
+			}
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"xidlab/core"
@@ -31,8 +32,10 @@ type trial struct {
 	ops   int
 	names int // of snapshots
 
-	sessions int       // opened so far
-	deadline time.Time // see onSessions
+	sessions int // opened so far
+
+	deadline  time.Time   // see onSessions
+	shortened atomic.Bool // the deadline has stopped a thread
 
 	passed core.Xid // the exact horizon, if the last one was wrong
 	lagged bool     // the last horizon may have been below the exact one
