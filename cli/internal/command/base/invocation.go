@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"io"
 
-	"xidlab/harness/report"
 	"xidlab/variants"
 )
 
@@ -20,9 +19,16 @@ type Invocation struct {
 	Args      []string           // without the program name
 	Out, Log  io.Writer          // results go to Out, everything else to Log
 	Help      bytes.Buffer       // what package flag would print
+	Test      *Test              // nil unless package xidtest runs the command
 
 	GateReported bool   // see gatecmd.WithdrawReports
 	Verdict      string // the last line of the output, which follows that of an error; or ""
 
-	evidence map[string][]report.File // by folder; see SavedEvidence
+	Evidence map[string]any // by folder; package saved owns it, since this one must not import its type
+}
+
+// A Test is a Go test that runs a command on its own engine.
+type Test struct {
+	Rerun      string // the shell command that runs it alone
+	Executions int    // limits each search of the model checker
 }

@@ -11,7 +11,6 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness"
-	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/calllog"
@@ -234,14 +233,3 @@ func Measured(list []variants.Variant) (converted []harness.Variant) {
 }
 
 func (inv *Invocation) Has(variant string) bool { return HasVariant(inv.Known(), variant) }
-
-// Described are the variants, with what they cost beside time.
-func Described(all []variants.Variant) (list []report.Variant) {
-	for _, v := range all {
-		list = append(list, report.Variant{
-			Name: v.Name, Summary: v.Summary,
-			Snapshot: v.Price.Snapshot, Blocks: v.Price.Blocks, Order: v.Price.Order, Memory: v.Price.Memory, Stale: v.Price.Stale, If: v.Price.If,
-		})
-	}
-	return list
-}

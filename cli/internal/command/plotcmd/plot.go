@@ -15,6 +15,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/sheet"
 	"xidlab/harness/atomicfile"
 	"xidlab/harness/plot"
@@ -253,7 +254,7 @@ func (f *plotFlags) load(inv *base.Invocation, files []string) (runs []*result.R
 		if err != nil {
 			return nil, err
 		}
-		r = inv.Judged(r, file)
+		r = saved.Judged(inv, r, file)
 		if r, err = onlyVariants(r, f.variant); err == nil {
 			r, err = onlyMode(r, f.mode)
 		}

@@ -15,6 +15,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/command/saved"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -77,7 +78,7 @@ EXIT CODES
 		if err := base.SetBaseline(baseline, runs...); err != nil {
 			return exit.UsageError(err)
 		}
-		r, err := report.New(files, report.Options{Variants: base.Described(inv.Known())})
+		r, err := report.New(files, report.Options{Variants: saved.Described(inv.Known())})
 		if err != nil {
 			return exit.UsageError(err)
 		}
@@ -134,12 +135,12 @@ func withExclusions(inv *base.Invocation, f report.File) []report.File {
 	if f.Run == nil {
 		return []report.File{f}
 	}
-	f.Run = inv.Judged(f.Run, f.Path)
+	f.Run = saved.Judged(inv, f.Run, f.Path)
 	files := []report.File{f}
-	for _, saved := range inv.SavedEvidence(f.Path) {
+	for _, file := range saved.Evidence(inv, f.Path) {
 		excluded := func(variant string) bool { return slices.Contains(f.Run.About().Excluded, variant) }
-		if slices.ContainsFunc(report.Excluded([]report.File{saved}), excluded) {
-			files = append(files, saved)
+		if slices.ContainsFunc(report.Excluded([]report.File{file}), excluded) {
+			files = append(files, file)
 		}
 	}
 	return files

@@ -9,6 +9,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/costs"
 	"xidlab/harness/plot"
@@ -31,8 +32,8 @@ func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw boo
 	var answer []string
 	var fileErr error
 	if plan.output.costs == nil && len(r.Measured()) > 0 {
-		files := append(inv.SavedEvidence(stem), report.File{Path: rec.JSONPath(), Run: r})
-		page, err := report.New(files, report.Options{Variants: base.Described(inv.Known()), Only: verdict.Variants(r)})
+		files := append(saved.Evidence(inv, stem), report.File{Path: rec.JSONPath(), Run: r})
+		page, err := report.New(files, report.Options{Variants: saved.Described(inv.Known()), Only: verdict.Variants(r)})
 		if fileErr = err; err == nil {
 			for _, sentence := range page.Answer {
 				answer = append(answer, sentence.Plain())

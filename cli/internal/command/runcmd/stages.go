@@ -11,6 +11,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
+	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/render"
 	"xidlab/core"
@@ -36,7 +37,7 @@ type stagedRun struct {
 
 // judge records which variants the saved checks exclude.
 func (s *stagedRun) judge() {
-	facts := s.Judged(s.rec.Run(), s.rec.JSONPath()).Facts
+	facts := saved.Judged(s.Invocation, s.rec.Run(), s.rec.JSONPath()).Facts
 	s.rec.Update(func(st *result.Stages) { st.Facts = facts })
 }
 
