@@ -36,7 +36,7 @@ func TestOldWriterIsToldInItsCalls(t *testing.T) {
 		return core.SessionsOnly{Design: xids.Adapt(ringStarter{limitedStarter{Engine: starter.New()}})}
 	}))
 	inv.Scale = func(ctx context.Context, cfg scale.Config) scale.Result {
-		cfg.Workers, cfg.Commits = 2, 5100
+		cfg.Workers, cfg.Commits, cfg.Budget = 2, 5100, 0
 		return scale.Run(ctx, cfg)
 	}
 	inv.Stress = func(context.Context, stress.Config) (*stress.Report, error) { return new(stress.Report), nil }

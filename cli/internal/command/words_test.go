@@ -78,7 +78,7 @@ func counted(t *testing.T, v variants.Variant) *invocation {
 		return stress.Run(ctx, cfg)
 	}
 	inv.Scale = func(ctx context.Context, cfg scale.Config) scale.Result {
-		cfg.Workers, cfg.Commits = 4, 200
+		cfg.Workers, cfg.Commits, cfg.Budget = 4, 200, 0
 		return scale.Run(ctx, cfg)
 	}
 	return inv

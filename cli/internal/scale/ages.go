@@ -101,8 +101,7 @@ func (a *ageing) beginWriters() (end func()) {
 	go func() {
 		defer close(early)
 		defer a.catch()
-		// A phase that ends by count does not depend on the time.
-		for before := int64(-1); (before < a.begun.Load() || a.Commits > 0) && a.found.Load() == nil; {
+		for before := int64(-1); (before < a.begun.Load() || a.Budget == 0) && a.found.Load() == nil; {
 			before = a.begun.Load()
 			select {
 			case <-due:

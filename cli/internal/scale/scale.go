@@ -24,7 +24,7 @@ type Config struct {
 	New      func() core.Manager
 	Workers  int           // at least 2; a manager's MaxOpen lowers it
 	Budget   time.Duration // the workers and the old reader get half each; the other ages add up to a half
-	Commits  int           // if positive, each phase ends after so many commits, and Budget is ignored
+	Commits  int           // if positive, each phase ends after so many commits; it then ignores the time if Budget is 0
 	Patience time.Duration // after this time without progress, the manager counts as blocked
 	Heap     func() int64  // returns the live heap in bytes
 }

@@ -78,9 +78,9 @@ func (w *workers) work(i int, begin <-chan struct{}) {
 // hundreds would need minutes to end. Commits that block or yield all join the queue in far less time.
 const longestQueue = 100 * time.Millisecond
 
-// enqueue precedes each Commit. A phase that ends by count does not depend on the time.
+// enqueue precedes each Commit.
 func (w *workers) enqueue() {
-	for w.Commits == 0 && w.congested() && w.found.Load() == nil {
+	for w.Budget > 0 && w.congested() && w.found.Load() == nil {
 		time.Sleep(time.Millisecond)
 	}
 	w.times[(w.enqueued.Add(1)-1)%int64(len(w.times))].Store(int64(time.Since(w.began)))

@@ -74,7 +74,7 @@ func System(midway func(context.Context)) base.System {
 		Simulator: formulaSimulator(midway),
 		Published: publishedTrials,
 		Scale: func(ctx context.Context, cfg scale.Config) scale.Result {
-			cfg.Commits = 100
+			cfg.Commits, cfg.Budget = 100, 0
 			return host.Scale(ctx, cfg)
 		},
 		// One round for each second of the check, of which the histories get at least four fifths.
