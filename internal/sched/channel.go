@@ -285,7 +285,8 @@ func Select(cases ...reflect.SelectCase) (chosen int, value reflect.Value, ok bo
 			}
 			startDelayed()
 		}
-		return reflect.Select(cases)
+		waitOutside(func() { chosen, value, ok = reflect.Select(cases) })
+		return chosen, value, ok
 	}
 	w := &waiter{cases: cases}
 	for _, c := range cases {

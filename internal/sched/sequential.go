@@ -128,7 +128,11 @@ func goUncontrolled(f func()) {
 		initialization.where, initialization.delayed = Where(), append(initialization.delayed, f)
 		return
 	}
-	go f()
+	outsiders.busy.Add(1)
+	go func() {
+		defer outsiders.busy.Add(-1)
+		f()
+	}()
 }
 
 // startDelayed precedes a real wait: a package's initialization may need its goroutines.

@@ -87,6 +87,8 @@ func Sleep(d time.Duration) {
 		x.cur.slept += d
 	case Controlled():
 		controlled.time.now += d
+	case instrumented && !initializing():
+		waitOutside(func() { time.Sleep(d) })
 	}
 	Pause()
 }

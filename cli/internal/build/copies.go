@@ -3,6 +3,7 @@ package build
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -56,8 +57,8 @@ func (m *Module) copyLibraries(ctx context.Context, o *instrument.Overlay) error
 		if !cached {
 			continue
 		}
-		copied := filepath.Join(m.temp, "modules", strings.ReplaceAll(below, "@", "-"))
-		if err := cmp.Or(copyModule(copied, library), m.replace(ctx, library.Path, copied)); err != nil {
+		copied := filepath.Join(cmp.Or(m.cache, m.temp), "modules", strings.ReplaceAll(below, "@", "-"))
+		if err := cmp.Or(copyOnce(copied, library), m.replace(ctx, library.Path, copied)); err != nil {
 			return fmt.Errorf("%w: copy %s out of the module cache: %w", ErrEnvironment, library.Path, err)
 		}
 		for _, name := range slices.Collect(maps.Keys(o.Files)) {
@@ -66,6 +67,20 @@ func (m *Module) copyLibraries(ctx context.Context, o *instrument.Overlay) error
 				delete(o.Files, name)
 			}
 		}
+	}
+	return nil
+}
+
+// copyOnce keeps an earlier copy. A copy gets its name only when it is whole, because other builds may share it.
+func copyOnce(to string, library *packages.Module) error {
+	partial := to + "-" + rand.Text()
+	defer os.RemoveAll(partial)
+	if isDir(to) {
+		return nil
+	} else if err := copyModule(partial, library); err != nil {
+		return err
+	} else if err := os.Rename(partial, to); !isDir(to) {
+		return err
 	}
 	return nil
 }
@@ -131,7 +146,7 @@ func (m *Module) replaceInWorkspace(module, folder string) error {
 		}
 	}
 	work := filepath.Join(m.temp, "go.work")
-	m.env = []string{"GOWORK=" + work}
+	m.env = append(slices.Clip(m.env), "GOWORK="+work)
 	sums, _ := os.ReadFile(m.goWork + ".sum") // it may be absent
 	m.goWork = work
 	return errors.Join(os.WriteFile(work, []byte(text), 0o666), os.WriteFile(work+".sum", sums, 0o666))

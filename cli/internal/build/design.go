@@ -55,12 +55,16 @@ func (m *Module) Find(ctx context.Context, r Request) (d Design, err error) {
 	case d.Name == "main":
 		return d, errors.New("package main cannot be imported: move the manager into a package of its own")
 	}
-	name := d.ImportPath
-	if prefix, _, _ := module.SplitPathVersion(name); moduleRoot(d.Dir) == d.Dir {
-		name = prefix
-	}
-	d.Variant = cmp.Or(r.name, path.Base(name))
+	d.Variant = cmp.Or(r.name, VariantName(d.ImportPath, d.Dir))
 	return d, nil
+}
+
+// VariantName returns the last element of an import path, without the major version of a module.
+func VariantName(importPath, dir string) string {
+	if moduleRoot(dir) == dir {
+		importPath, _, _ = module.SplitPathVersion(importPath)
+	}
+	return path.Base(importPath)
 }
 
 // Verify checks that a design compiles, and that its New returns a manager.

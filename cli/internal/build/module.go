@@ -38,13 +38,14 @@ type Module struct {
 	modFlags      []string // see Complete
 	env           []string // see leaveCache
 	temp          string
+	cache         string // keeps the copies of libraries, so that they are compiled only once; or ""
 	sessionsOnly  bool
 }
 
-// Open returns the module that contains dir. Its builds use the given additional build tags. The
-// caller must close the module.
-func Open(ctx context.Context, dir, tags string) (*Module, error) {
-	m := &Module{Dir: dir}
+// Open returns the module that contains dir. Its builds use the given additional build tags and environment
+// variables. The caller must close the module.
+func Open(ctx context.Context, dir, tags string, variables ...string) (*Module, error) {
+	m := &Module{Dir: dir, env: variables}
 	out, err := m.run(ctx, "env", "GOMOD", "GOWORK", "GOFLAGS")
 	if err != nil {
 		return nil, err
@@ -139,8 +140,8 @@ func (m *Module) run(ctx context.Context, args ...string) (string, error) {
 	var log bytes.Buffer
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stderr = m.Dir, &log
-	if m.temp != "" { // an interrupted build leaves its work folder behind
-		cmd.Env = slices.Concat(cmd.Environ(), m.env, []string{"GOTMPDIR=" + m.temp})
+	if cmd.Env = append(cmd.Environ(), m.env...); m.temp != "" { // an interrupted build leaves its work folder behind
+		cmd.Env = append(cmd.Env, "GOTMPDIR="+m.temp)
 	}
 	out, err := cmd.Output()
 	switch refusal := gotool.Refusal(log.String()); {

@@ -48,14 +48,39 @@ func (m *Module) ModelChecker(ctx context.Context, designs []Design) (exe string
 	if len(accepted) == 0 {
 		return "", refused, nil
 	}
-	if err := m.copyLibraries(ctx, o); err != nil {
+	exe, err = m.linkRewritten(ctx, m.addMain(o.Files, instrument.ModelChecker, accepted, o.Unchecked), o)
+	return exe, refused, err
+}
+
+// Tests builds the instrumented tests of the package in m.Dir. It also returns what they use without instrumentation.
+func (m *Module) Tests(ctx context.Context) (exe string, unchecked []string, err error) {
+	o, err := instrument.ModelChecker.Overlay(ctx, m.Dir, m.env, m.flags(), []string{instrument.Tests})
+	if err != nil {
 		return "", nil, err
+	} else if r := o.Refused[instrument.Tests]; r != nil {
+		return "", nil, r
 	}
-	exe, err = m.link(ctx, m.addMain(o.Files, instrument.ModelChecker, accepted, o.Unchecked), o.Files)
-	if err != nil && !errors.Is(err, ErrEnvironment) {
+	if dir, err := m.run(ctx, "env", "GOCACHE"); err == nil {
+		m.cache = filepath.Join(dir, "xidlab")
+	}
+	exe, err = m.linkRewritten(ctx, instrument.Tests, o)
+	return exe, o.Unchecked[instrument.Tests], err
+}
+
+// Folders returns those of the packages that [Module.Tests] builds, except the standard ones.
+func (m *Module) Folders(ctx context.Context) ([]string, error) {
+	out, err := m.build(ctx, "list", "-test", "-deps", "-f", "{{if not .Standard}}{{.Dir}}{{end}}")
+	return strings.Split(out, "\n"), err
+}
+
+func (m *Module) linkRewritten(ctx context.Context, main string, o *instrument.Overlay) (exe string, err error) {
+	if err := m.copyLibraries(ctx, o); err != nil {
+		return "", err
+	}
+	if exe, err = m.link(ctx, main, o.Files); err != nil && !errors.Is(err, ErrEnvironment) {
 		err = fmt.Errorf("the code does not compile with the model checker's sync types: %w; xbench check tests it unchanged", err)
 	}
-	return exe, refused, err
+	return exe, err
 }
 
 func importPaths(designs []Design) (paths []string) {
@@ -72,18 +97,21 @@ func (m *Module) addMain(files map[string][]byte, target instrument.Target, desi
 	return dir
 }
 
-// link builds a main package with files in place of those on disk.
+// link builds a main package, or [instrument.Tests], with files in place of those on disk.
 func (m *Module) link(ctx context.Context, main string, files map[string][]byte) (exe string, err error) {
 	overlay, err := gotool.Overlay{Replace: map[string]string{}}.Write(m.temp, files)
 	if err != nil {
 		return "", fmt.Errorf("%w: %w", ErrEnvironment, err)
 	}
 	exe = filepath.Join(m.temp, "xbench.exe")
-	args := []string{"-overlay=" + overlay, "-o", exe, main}
+	verb, args := "build", []string{"-overlay=" + overlay, "-o", exe, main}
+	if main == instrument.Tests {
+		verb, args = "test", append(args[:3], "-c", "-vet=off")
+	}
 	if m.goFlags.Last("ldflags") == "" {
 		args = slices.Insert(args, 0, "-ldflags=-w") // links faster
 	}
-	_, err = m.build(ctx, "build", args...)
+	_, err = m.build(ctx, verb, args...)
 	return exe, err
 }
 

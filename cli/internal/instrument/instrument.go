@@ -83,6 +83,7 @@ type program struct {
 	origins   map[string]origin            // by import path, as the next two
 	sources   map[string]*packages.Package // all but the standard ones
 	obstacles map[string][]obstacle
+	tests     []string // the import paths of the packages that [Tests] stands for
 }
 
 // An Overlay is the rewritten code of some packages. Unchecked and Refused are keyed by their
@@ -138,6 +139,9 @@ func (p *program) rewritten(path string) bool {
 // imports returns path and what it imports, directly or through local and downloaded packages.
 func (p *program) imports(path string) []string {
 	found := []string{path}
+	if path == Tests {
+		found = slices.Clone(p.tests)
+	}
 	for i := 0; i < len(found); i++ {
 		if p.origins[found[i]] < downloaded {
 			continue
@@ -157,7 +161,7 @@ func (p *program) unchecked(root string) (found []string) {
 		switch {
 		case p.origins[path] == foreign && !within(path, pureModules...):
 			found = append(found, path)
-		case p.origins[path] == downloaded && hasAssembly(p.sources[path]):
+		case p.origins[path] >= downloaded && hasAssembly(p.sources[path]):
 			found = append(found, "the assembly of "+path)
 		}
 	}
@@ -172,13 +176,20 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 	}
 	cfg := &packages.Config{Context: ctx, Dir: dir, Env: append(os.Environ(), env...), BuildFlags: flags}
 	cfg.Mode = packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedModule
-	roots, err := packages.Load(cfg, append([]string{library}, paths...)...)
+	p := &program{Target: t, dir: dir}
+	p.origins, p.sources, p.obstacles = map[string]origin{}, map[string]*packages.Package{}, map[string][]obstacle{}
+	if slices.Contains(paths, Tests) {
+		library = testLibrary
+	} else {
+		paths = append([]string{library}, paths...)
+	}
+	roots, err := p.loadPackages(cfg, paths)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
-	p := &program{t, dir, map[string]origin{}, map[string]*packages.Package{}, map[string][]obstacle{}}
 	used := map[string]bool{} // by xbench itself, which needs real goroutines and clocks
-	for pkg := range packages.Postorder(slices.DeleteFunc(slices.Clone(roots), func(r *packages.Package) bool { return r.PkgPath != library })) {
+	all := slices.Collect(packages.Postorder(roots))
+	for pkg := range packages.Postorder(slices.DeleteFunc(all, func(r *packages.Package) bool { return r.PkgPath != library })) {
 		if within(pkg.PkgPath, "xidlab") {
 			p.origins[pkg.PkgPath] = builtIn
 		}
@@ -202,7 +213,7 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 		return p, nil
 	}
 	cfg.Mode = packages.LoadSyntax | packages.NeedModule
-	loaded, err := packages.Load(cfg, needed...)
+	loaded, err := p.loadPackages(cfg, needed)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
@@ -211,7 +222,9 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 			return nil, fmt.Errorf("cannot instrument %s: %w", pkg.PkgPath, pkg.Errors[0])
 		}
 		path, cgo := pkg.PkgPath, !slices.Equal(pkg.GoFiles, pkg.CompiledGoFiles)
-		p.sources[path] = pkg
+		if p.sources[path] = pkg; cgo && p.tests != nil && !slices.Contains(p.tests, path) {
+			p.origins[path] = foreign
+		}
 		if t == ModelChecker && p.origins[path] == foreign && !used[path] && !cgo && !within(path, pureModules...) && !within(path, "xidlab") {
 			p.origins[path] = downloaded
 		}

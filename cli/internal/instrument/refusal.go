@@ -47,6 +47,7 @@ type obstacle struct {
 	line          int
 	cause, remedy string
 	statement     ast.Node // around it, or nil
+	evenInTests   bool     // it is outside all statements, and still refuses [Tests]
 }
 
 func (o obstacle) String() string { return fmt.Sprintf("%s:%d: %s", o.file, o.line, o.cause) }
@@ -68,7 +69,9 @@ func (p *program) refusal(root string) *Refusal {
 			all = append(all, p.obstacleAt(pkg, pkg.Syntax[0].Package, path+" is in a downloaded or outdated module", useCopy))
 		}
 	}
-	all = slices.DeleteFunc(all, func(o obstacle) bool { return p.Target == ModelChecker && o.statement != nil })
+	all = slices.DeleteFunc(all, func(o obstacle) bool {
+		return p.Target == ModelChecker && o.statement != nil || root == Tests && !o.evenInTests
+	})
 	if len(all) == 0 {
 		return nil
 	}
@@ -105,6 +108,7 @@ func (p *program) inspect(path string) []obstacle {
 			// cgo generated the file. Line directives lead back to the source, if it has one.
 			if len(file.Imports) > 0 && slices.Contains(pkg.GoFiles, pkg.Fset.Position(file.Package).Filename) {
 				add(file.Imports[0].Pos(), "the file uses cgo", useTag)
+				found[len(found)-1].evenInTests = true
 			}
 			continue
 		}
@@ -133,6 +137,7 @@ func (p *program) inspect(path string) []obstacle {
 			case *ast.FuncDecl:
 				if p.Target == ModelChecker && copiesUnseen(pkg, n) {
 					add(n.Pos(), n.Name.Name+" has a value receiver, so a call through an interface copies the whole struct", "use a pointer receiver")
+					found[len(found)-1].evenInTests = true
 				}
 			}
 			for i := known; i < len(found); i++ {

@@ -45,7 +45,7 @@ func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) str
 			r.refusals[o.statement] = r.refuse(o)
 		}
 	}
-	if p.origins[pkg.PkgPath] == downloaded {
+	if p.origins[pkg.PkgPath] == downloaded || p.tests != nil {
 		header = r.prepareDownloaded()
 	}
 	if p.Target == ModelChecker {
