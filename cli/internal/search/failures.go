@@ -20,6 +20,7 @@ import (
 type Failures struct {
 	Dir     string // for the files
 	Command string // runs xbench explore on these variants
+	Test    bool   // Command runs a Go test instead, which keeps only the failure that it prints
 
 	Subjects  []string // that have failed, in that order
 	Unwritten error    // the first
@@ -34,7 +35,8 @@ type failure struct {
 	kind    string
 	text    string          // if there is no report
 	report  *explore.Report // or nil
-	page    string          // its HTML file, or ""
+	file    []byte          // the report as a file for Replay
+	written string          // the line that names its files, or ""
 	cut     bool            // it is not minimal
 }
 
@@ -42,7 +44,7 @@ type failure struct {
 func (fs *Failures) Add(j *Job, o *Outcome) {
 	f := failure{search: j.String(), program: j.Program.Name, kind: "failure without a schedule", text: o.Error}
 	if v := o.Violation; v != nil {
-		f.kind, f.report, f.cut = v.Kind, v.Report, v.Cut
+		f.kind, f.report, f.cut, f.file = v.Kind, v.Report, v.Cut, encodeViolation(j, o)
 	} else if o.Error == "" {
 		return
 	}
@@ -50,12 +52,8 @@ func (fs *Failures) Add(j *Job, o *Outcome) {
 	if slices.ContainsFunc(all, func(g failure) bool { return g.search == f.search && byRank(g, f) <= 0 }) {
 		return
 	}
-	if f.report != nil {
-		if base, err := writeViolation(fs.Dir, fs.Command, j, o); err != nil {
-			f.report.Replay, fs.Unwritten = "", cmp.Or(fs.Unwritten, err)
-		} else {
-			f.page = base + ".html"
-		}
+	if f.report != nil && !fs.Test {
+		fs.write(&f)
 	}
 	if fs.of == nil {
 		fs.of = map[string][]failure{}
@@ -66,7 +64,10 @@ func (fs *Failures) Add(j *Job, o *Outcome) {
 	fs.of[j.subject()] = append(slices.DeleteFunc(all, func(g failure) bool { return g.search == f.search }), f)
 }
 
-func byRank(a, b failure) int { return slices.Compare(a.rank(), b.rank()) }
+// byRank breaks a tie by the names, so that the order in which the jobs end does not matter.
+func byRank(a, b failure) int {
+	return cmp.Or(slices.Compare(a.rank(), b.rank()), len(a.search)-len(b.search), cmp.Compare(a.search, b.search))
+}
 
 // rank is least for the failure that is easiest to read: a minimal one with few steps, but with some.
 func (f *failure) rank() []int {
@@ -131,11 +132,12 @@ func (fs *Failures) Print(w io.Writer) {
 		if first.report == nil {
 			fmt.Fprint(w, format.Paragraph("FAIL ", len("FAIL "), format.Line(first.search+": "+first.text)))
 		} else {
+			if fs.Test {
+				fs.write(&first)
+			}
 			_ = Shown(first.report).WriteText(w) // the command reports a failed write of its output
 		}
-		if first.page != "" {
-			fmt.Fprintf(w, "page      %s has every step\n", format.Line(first.page))
-		}
+		fmt.Fprint(w, first.written)
 		kind := fmt.Sprintf("the kind %q", first.kind)
 		if first.report != nil && first.report.Engine != nil { // the name is that of the adapter's failure
 			kind = "this kind"

@@ -69,7 +69,7 @@ func searchFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 		passes[0].MaxExecutions = familySamples
 	}
 	for _, cfg := range passes {
-		cfg.Seed = j.Config.Seed
+		cfg.Seed, cfg.MaxExecutions = j.Config.Seed, cmp.Or(cfg.MaxExecutions, j.Config.MaxExecutions)
 		next := searchEach(ctx, open, j.Program, cfg)
 		if o.Stats.Exhausted && !next.Stats.Exhausted && !next.ended() {
 			break
@@ -86,7 +86,8 @@ func searchFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 // a short search reaches all programs.
 func sampleFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 	var sum sched.Stats
-	for samples := familySamples / 8; samples <= familySamples; samples *= 2 {
+	most := cmp.Or(j.Config.MaxExecutions, crowdExecutions)
+	for samples := min(familySamples/8, most); samples <= min(familySamples, most); samples *= 2 {
 		for i, cfg := range []sched.Config{{Strategy: sched.PCT, Bound: 2}, {Strategy: sched.Random}, {Strategy: sched.PCT, Bound: 3}} {
 			cfg.Seed, cfg.MaxExecutions = j.Config.Seed*2*familySamples+uint64(samples+i), samples
 			leftOut := o.LeftOut
@@ -98,7 +99,7 @@ func sampleFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 		}
 	}
 	if j.SessionsOnly && j.isUsers() { // it has time to spare
-		cfg := sched.Config{Strategy: sched.DFS, Bound: 2, MaxExecutions: crowdExecutions}
+		cfg := sched.Config{Strategy: sched.DFS, Bound: 2, MaxExecutions: most}
 		leftOut := o.LeftOut
 		o = searchEach(ctx, open, j.Program, cfg)
 		addStats(&sum, o.Stats)

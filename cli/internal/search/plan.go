@@ -19,6 +19,7 @@ type Plan struct {
 	Progress     bool         // also check progress with one thread stopped
 	Translate    bool         // a variant with only sessions runs the other programs in its own calls
 	Processes    int
+	Executions   int // if positive, it limits each search, and replaces the configs
 }
 
 // Jobs returns the small searches first, then the progress checks. The large searches get the time left over.
@@ -55,6 +56,9 @@ func (plan *Plan) searches(s Job, p explore.Program, deepen bool) (jobs []Job) {
 	}
 	s.Program.Asked = plan.Asked
 	s.Deepen = p.Large && deepen
+	if s.Config.MaxExecutions = plan.Executions; plan.Executions > 0 && !s.isFamily() {
+		s.Config.Strategy, s.Config.Bound, s.Deepen = sched.DFS, 1, true
+	}
 	parts := 1
 	if !s.Deepen && !s.isFamily() && len(plan.Programs)*len(plan.Subjects) < plan.Processes {
 		parts = plan.Processes

@@ -3,6 +3,7 @@
 package search
 
 import (
+	"bufio"
 	"bytes"
 	"cmp"
 	"context"
@@ -25,6 +26,7 @@ type Pool struct {
 	Processes int
 	Budget    time.Duration // for all jobs together
 	Least     time.Duration // the smallest time limit that a job gets; unless it is 0, the jobs may overrun the budget
+	Args      []string      // of the workers
 
 	grace time.Duration // for tests; 0: the constant
 }
@@ -65,7 +67,7 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 			for i := take(); i >= 0; i = take() {
 				if w == nil {
 					var err error
-					if w, err = startWorker(); err != nil {
+					if w, err = startWorker(p.Args); err != nil {
 						mu.Lock()
 						failed = fmt.Errorf("cannot start a process for the search: %w", err)
 						mu.Unlock()
@@ -99,18 +101,19 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 
 // A process is the parent's handle on a [Worker].
 type process struct {
-	cmd    *exec.Cmd
-	in     io.WriteCloser
-	out    *json.Decoder
-	stderr bytes.Buffer
+	cmd     *exec.Cmd
+	in      io.WriteCloser
+	printed *bufio.Reader
+	out     *json.Decoder // reads printed; nil until the greeting
+	stderr  bytes.Buffer
 }
 
-func startWorker() (*process, error) {
+func startWorker(args []string) (*process, error) {
 	self, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
-	w := &process{cmd: exec.Command(self)}
+	w := &process{cmd: exec.Command(self, args...)}
 	w.cmd.Env = append(os.Environ(), isWorker+"=1")
 	w.cmd.Stderr = &w.stderr
 	out, err := w.cmd.StdoutPipe()
@@ -120,7 +123,7 @@ func startWorker() (*process, error) {
 	if w.in, err = w.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
-	w.out = json.NewDecoder(out)
+	w.printed = bufio.NewReader(out)
 	return w, w.cmd.Start()
 }
 
@@ -129,6 +132,11 @@ func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcom
 	answer := make(chan error, 1)
 	go func() {
 		err := json.NewEncoder(w.in).Encode(j)
+		for part := ""; err == nil && w.out == nil; {
+			if part, err = w.printed.ReadString(0); part == greeting[1:] {
+				w.out = json.NewDecoder(w.printed)
+			}
+		}
 		if err == nil {
 			err = w.out.Decode(&o)
 		}
@@ -140,7 +148,7 @@ func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcom
 			return o, true
 		}
 		if _, garbled := errors.AsType[*json.SyntaxError](err); garbled {
-			return Outcome{NoVerdict: "no verdict: a package prints to standard output during initialization: print to standard error"}, false
+			return Outcome{NoVerdict: "no verdict: a package prints to standard output through a copy of os.Stdout: print to standard error"}, false
 		}
 		w.cmd.Wait() // so that all of stderr is there
 		return outcomeOfCrash(w.stderr.String(), w.cmd.ProcessState), false

@@ -32,7 +32,7 @@ func TestMain(m *testing.M) {
 // from one that finds nothing.
 func TestWorkers(t *testing.T) {
 	start := func() *process {
-		w, err := startWorker()
+		w, err := startWorker(nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,12 +8,14 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"xidlab/harness/atomicfile"
 	"xidlab/harness/explore"
+	"xidlab/internal/format"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -27,23 +29,33 @@ type saved struct {
 	Seed            uint64
 }
 
-// writeViolation writes the violation in o to base.json, for [Replay], and to
-// base.html, in dir. It completes the report even if writing fails. command runs
-// xbench explore on these variants.
-func writeViolation(dir, command string, j *Job, o *Outcome) (base string, err error) {
-	v := o.Violation
-	base = filepath.Join(dir, strings.NewReplacer("/", "-", " ", "-").Replace(j.subject())+"-"+cmp.Or(j.Program.Name, "program"))
-	r := v.Report
-	r.Variant, r.Seed = j.subject(), j.Config.Seed
-	r.Found = describeFinding(&o.Config, v)
-	r.Replay = command + " -replay " + base + ".json"
-	s := saved{Variant: j.Variant, Mutant: j.Mutant, Program: v.Program, Schedule: v.Schedule.String(), Found: r.Found, Seed: r.Seed}
-	text, err := json.MarshalIndent(s, "", "  ")
-	var page bytes.Buffer
-	if err := cmp.Or(err, Shown(r).WriteHTML(&page), os.MkdirAll(dir, 0o777)); err != nil {
-		return base, err
+// encodeViolation completes the report of the violation in o, and returns the file for [Replay].
+func encodeViolation(j *Job, o *Outcome) []byte {
+	v, r := o.Violation, o.Violation.Report
+	r.Variant, r.Seed, r.Found = j.subject(), j.Config.Seed, describeFinding(&o.Config, v)
+	s := saved{j.Variant, j.Mutant, v.Program, v.Schedule.String(), r.Found, r.Seed}
+	text, _ := json.MarshalIndent(s, "", "  ") // strings and numbers always encode
+	return append(text, '\n')
+}
+
+// write stores a failure in fs.Dir, as a file for [Replay] and as a page. A test gets no page. Its file is named
+// after its content, so that it replaces no earlier one.
+func (fs *Failures) write(f *failure) {
+	name := strings.NewReplacer("/", "-", " ", "-").Replace(f.report.Variant) + "-" + cmp.Or(f.program, "program")
+	base := filepath.Join(fs.Dir, name)
+	err := os.MkdirAll(fs.Dir, 0o777)
+	if f.report.Replay = fs.Command; fs.Test {
+		base += fmt.Sprintf("-%08x", crc32.ChecksumIEEE(f.file))
+		f.written = "saved     " + format.Line(base) + ".json is replayed first from now on; commit it with the fix\n"
+	} else {
+		var page bytes.Buffer
+		f.report.Replay += " -replay " + base + ".json"
+		f.written = "page      " + format.Line(base) + ".html has every step\n"
+		err = cmp.Or(err, Shown(f.report).WriteHTML(&page), atomicfile.Write(base+".html", page.Bytes()))
 	}
-	return base, cmp.Or(atomicfile.Write(base+".json", append(text, '\n')), atomicfile.Write(base+".html", page.Bytes()))
+	if err := cmp.Or(err, atomicfile.Write(base+".json", f.file)); err != nil {
+		f.report.Replay, f.written, fs.Unwritten = "", "", cmp.Or(fs.Unwritten, err)
+	}
 }
 
 // Replay runs the schedule in a violation file again.

@@ -99,7 +99,9 @@ func (t *timetable) take(left time.Duration) int {
 		}
 		j.Limit = max(time.Duration(min(max(limit, float64(shortest)), float64(left))), t.Least)
 		spare := []time.Duration{minimiseLimit, t.Budget / minimiseShare, left + t.Budget/overrun - j.Limit}
-		if failed {
+		if failed && j.Config.MaxExecutions > 0 { // a busy machine should rarely change which failure a test keeps
+			j.Limit = min(j.Limit, 5*afterFailure)
+		} else if failed {
 			j.Limit = min(j.Limit, afterFailure)
 		}
 		if failed && t.minimal[j.subject()] {

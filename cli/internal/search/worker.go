@@ -5,6 +5,7 @@ package search
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"log"
 	"os"
@@ -29,6 +30,9 @@ type Worker struct {
 // isWorker says that this process is to do jobs.
 const isWorker = "XBENCH_WORKER"
 
+// greeting precedes a worker's outcomes. An init function or a TestMain may have printed something before it.
+const greeting = "\x00xbench worker\x00"
+
 // maxStack ends an endless recursion sooner than the default of a gigabyte.
 const maxStack = 16 << 20
 
@@ -38,6 +42,7 @@ func IsWorker() bool { return os.Getenv(isWorker) != "" }
 // Serve does the jobs that it reads. When there are no more to come it ends the
 // process, whatever it is at: nobody waits for that any more.
 func (w *Worker) Serve(in io.Reader, out io.Writer) error {
+	fmt.Fprint(out, greeting)
 	jobs, outcomes := make(chan Job), json.NewEncoder(out)
 	// What a manager prints must not mix with the outcomes.
 	discard, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
@@ -131,18 +136,23 @@ func search(ctx context.Context, open opener, p explore.Program, cfg sched.Confi
 	return Outcome{Config: cfg, Stats: r.Stats, Lacks: r.Lacks, Violation: r.Violation, SkipsCatchUp: r.SkipsCatchUp}
 }
 
+// highestCountedBound ends the deepening of a search that no time limit ends.
+const highestCountedBound = 3
+
 // deepen searches a large program: for a quarter of the time in the hope to
 // complete it, then with a bound that grows.
 func deepen(ctx context.Context, open opener, j *Job) (o Outcome) {
 	hope, cancel := context.WithTimeout(ctx, j.Limit/4)
-	o = search(hope, open, j.Program, sched.Config{})
+	o = search(hope, open, j.Program, sched.Config{MaxExecutions: j.Config.MaxExecutions})
 	cancel()
 	for cfg := j.Config; !o.ended() && !o.Stats.Complete && ctx.Err() == nil; cfg.Bound++ {
 		next := search(ctx, open, j.Program, cfg)
 		if !next.ended() && !next.Stats.Exhausted && o.Stats.Exhausted {
 			break // the last bound is what can be said
 		}
-		o = next
+		if o = next; cfg.MaxExecutions > 0 && (!o.Stats.Exhausted || cfg.Bound == highestCountedBound) {
+			break
+		}
 	}
 	return o
 }

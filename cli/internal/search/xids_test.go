@@ -126,7 +126,7 @@ func shown(t *testing.T, open opener, p explore.Program) (text, page string) {
 	for _, row := range interleaving(&job, &o, "xbench explore").Rows() {
 		page += row.Note + "\n"
 	}
-	_, body, _ := strings.Cut(testfile.Read(t, failures.of["mine"][0].page), "<body>")
+	_, body, _ := strings.Cut(testfile.Read(t, failures.Dir+"/mine-"+p.Name+".html"), "<body>")
 	return b.String(), page + body
 }
 

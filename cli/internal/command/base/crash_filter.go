@@ -43,3 +43,12 @@ func (f *crashFilter) flush(managers bool) {
 	}
 	fmt.Fprint(f.to, text)
 }
+
+// Condensed returns what a process has printed, with any crash report reduced to the cause and the manager's frames.
+func Condensed(printed []byte) string {
+	var b strings.Builder
+	f := crashFilter{to: &b}
+	_, _ = f.Write(printed) // a Builder takes all
+	f.flush(true)
+	return b.String()
+}

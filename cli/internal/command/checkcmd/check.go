@@ -236,6 +236,8 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	if broken == nil { // the table would push a failure off the screen
 		unwritten = exit.Join(unwritten, render.Check(inv.Out, cfg, base.Measured(subjects), reports, lacks))
 		fmt.Fprintln(inv.Out)
+	} else if inv.Test != nil {
+		fmt.Fprintln(inv.Out, inv.Test.Rerun, "-artifacts repeats the check, and keeps any saved files")
 	} else {
 		fmt.Fprintf(inv.Out, "%s %s repeats the check, although real threads may take another schedule\n", base.SelfCommand(), format.Line(format.Command(inv.Args)))
 	}

@@ -29,6 +29,7 @@ type exploreFlags struct {
 	starvation                         bool
 	with                               base.WithFlag
 	replay, out, save                  string
+	workerArgs                         []string
 }
 
 const exploreBudget = 3 * time.Minute

@@ -69,10 +69,18 @@ func explorePrograms(ctx context.Context, inv *base.Invocation, f *exploreFlags)
 		return err
 	}
 	failures := &search.Failures{Dir: f.out, Command: f.command()}
+	if inv.Test != nil {
+		if err := replayKept(ctx, inv, f.out); err != nil {
+			return err
+		}
+		failures.Command, failures.Test, f.workerArgs = inv.Test.Rerun, true, os.Args[1:]
+	}
 	var undecided []string // each reason of a variant once
 	reasons := map[[2]string]bool{}
 	p, began := render.NewProgress(inv.Log), time.Now()
-	p.Stage(fmt.Sprintf("searching with a budget of %v", f.budget))
+	if inv.Test == nil {
+		p.Stage(fmt.Sprintf("searching with a budget of %v", f.budget))
+	}
 	found, err := f.search(ctx, jobs, func(j *search.Job, o *search.Outcome) {
 		p.Bar(min(time.Since(began).Seconds()/f.budget.Seconds(), 1), j.String())
 		if key := [2]string{j.Variant, o.NoVerdict}; o.NoVerdict != "" && !reasons[key] {
@@ -224,6 +232,9 @@ func plannedJobs(inv *base.Invocation, f *exploreFlags) (jobs []search.Job, err 
 		Subjects: subjects, Programs: programs, Processes: f.processes,
 		Deepen: f.strategy == "" && f.bound == "", Asked: f.asked, Progress: f.progress, Translate: f.program == "",
 	}
+	if inv.Test != nil {
+		plan.Executions = inv.Test.Executions
+	}
 	if len(programs) > 0 {
 		if plan.Small, err = chosenSearch(f, false); err != nil {
 			return nil, err
@@ -240,7 +251,7 @@ const leastExtended = time.Millisecond
 // a verdict, it runs them again with a minimum time for each.
 func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(*search.Job, *search.Outcome)) (findings, error) {
 	started := time.Now()
-	pool := search.Pool{Processes: f.processes, Budget: f.budget}
+	pool := search.Pool{Processes: f.processes, Budget: f.budget, Args: f.workerArgs}
 	outcomes, err := pool.Run(ctx, jobs, done)
 	if err == nil && f.budget >= leastExtended && f.needsTime(jobs, outcomes) {
 		pool.Least = min(max(f.budget/300, 200*time.Millisecond), time.Second)

@@ -1,0 +1,41 @@
+//go:build sim
+
+package explorecmd
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/search"
+	"xidlab/harness/explore"
+)
+
+// replayKept replays the violations that a test has saved in dir, up to the first that still occurs.
+func replayKept(ctx context.Context, inv *base.Invocation, dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !os.IsNotExist(err) {
+		return exit.EnvironmentError(err)
+	}
+	for _, e := range entries {
+		file, engine := filepath.Join(dir, e.Name()), slices.Clone(inv.Variants)
+		if filepath.Ext(file) != ".json" {
+			continue
+		}
+		engine[0].Name = replayedVariant(file) // the package may have been renamed
+		r, err := search.Replay(ctx, file, "", engine)
+		if err != nil {
+			return noVerdict(inv, fmt.Errorf("%w; if the file no longer suits the engine, delete it", err))
+		} else if r.Failure != "" && r.Failure != explore.ScheduleMismatch { // Replay has then searched the program
+			r.Replay = inv.Test.Rerun
+			_ = search.Shown(r).WriteText(inv.Out) // the test reports a failed write of its output
+			err = exit.WithCode(exit.Failed, fmt.Errorf("the violation in %s still occurs", file))
+			return inv.Conclude(err, "", "the other programs")
+		}
+	}
+	return nil
+}
