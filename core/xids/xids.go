@@ -50,7 +50,7 @@ type Engine[Txn, Snapshot any] interface {
 
 // Adapt returns a manager whose sessions call e. It panics if the snapshots of e fit neither form of [Engine].
 func Adapt[Txn, Snapshot any](e Engine[Txn, Snapshot]) core.SessionManager {
-	return adapt(e, e, optional.Of(e))
+	return adapt(e, optional.Owner(e).(bounder), optional.Of(e))
 }
 
 // AdaptWithoutVacuum is [Adapt] for an engine without the method Horizon. A store on it keeps every version, and never
@@ -76,7 +76,7 @@ func (noVacuum) Horizon() uint64 { return 0 }
 func adapt[Txn, Snapshot any](e transactor[Txn, Snapshot], b bounder, methods optional.Methods) core.SessionManager {
 	m := &manager[Txn, Snapshot]{engine: e, bounder: b, Methods: methods}
 	m.snapshots, _ = e.(snapshotter[Snapshot])
-	m.forgetter, _ = e.(forgetter)
+	m.forgetter, _ = optional.Owner(e).(forgetter)
 	if _, same := any(new(Snapshot)).(*Txn); m.snapshots == nil && !same {
 		panic("xids: Sees does not take the result of Begin, so the engine needs the methods Snapshot and Release")
 	}

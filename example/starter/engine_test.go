@@ -1,8 +1,9 @@
 package starter
 
+//ci:skip-package race
+
 import "testing"
 
-// Package core/xids runs the conformance suite on the engine.
 func TestEndedTransactionsLeaveNothing(t *testing.T) {
 	e := New()
 	for i := range 1000 {

@@ -21,7 +21,7 @@ type Methods struct {
 // an exact one.
 func WithoutVacuum[Engine comparable](e Engine) Methods {
 	m := Of(e)
-	m.unvacuumed = reflect.ValueOf(e)
+	m.unvacuumed = reflect.ValueOf(Owner(e))
 	return m
 }
 
@@ -31,11 +31,19 @@ func (m *Methods) LacksVacuum() bool { return m.unvacuumed.IsValid() }
 // Unvacuumed lets xbench examine what a package's New has returned, if LacksVacuum holds.
 func (m *Methods) Unvacuumed() reflect.Value { return m.unvacuumed }
 
+// Owner returns what has the optional methods. That is e, unless xidtest has wrapped an engine in it.
+func Owner[Engine comparable](e Engine) any {
+	if wrapper, ok := any(e).(interface{ XidtestEngine() reflect.Value }); ok {
+		return wrapper.XidtestEngine().Interface()
+	}
+	return e
+}
+
 // Of finds the methods of an engine.
 func Of[Engine comparable](e Engine) (m Methods) {
-	m.lagger, _ = any(e).(core.Lagger)
-	m.limiter, _ = any(e).(core.Limiter)
-	switch c := any(e).(type) {
+	m.lagger, _ = Owner(e).(core.Lagger)
+	m.limiter, _ = Owner(e).(core.Limiter)
+	switch c := Owner(e).(type) {
 	case io.Closer:
 		m.close = c.Close
 	case interface{ Close() }:

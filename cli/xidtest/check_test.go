@@ -1,0 +1,159 @@
+package xidtest
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"runtime"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"xidlab/cli/internal/scale"
+	"xidlab/example/starter"
+	"xidlab/harness/history"
+	"xidlab/harness/record"
+	"xidlab/harness/stress"
+	"xidlab/internal/test/enginetest"
+)
+
+var fixture = flag.String("fixture", "", "the test of a user that TestFixture runs")
+
+func expect(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).MatchString(text) {
+			t.Errorf("no %s in:\n%s", pattern, text)
+		}
+	}
+}
+
+// An ending engine calls end in its thousandth commit.
+type ending struct {
+	*starter.Engine
+	commits *atomic.Int64
+	end     func()
+}
+
+func (e ending) Commit(txn uint64) {
+	if e.commits.Add(1) == 1000 {
+		e.end()
+	}
+	e.Engine.Commit(txn)
+}
+
+func endingWith(end func()) func() ending {
+	commits := new(atomic.Int64)
+	return func() ending { return ending{starter.New(), commits, end} }
+}
+
+// A crowded engine fails only in the scale check.
+type crowded struct{ *starter.Engine }
+
+func (c crowded) Snapshot() starter.Snapshot {
+	if runtime.NumGoroutine() > 200 {
+		panic("too many workers")
+	}
+	return c.Engine.Snapshot()
+}
+
+type misspelt struct{ *starter.Engine }
+
+func (misspelt) HorizonLag() bool { return true }
+
+// fixtures are tests that a user might write. Each has the patterns of its output.
+var fixtures = map[string]struct {
+	test func(*testing.T)
+	want []string
+}{
+	"pass": {func(t *testing.T) {
+		t.Chdir(os.TempDir())
+		t.Run("a (b|c)/d", func(t *testing.T) {
+			Check(t, func() misspelt { fmt.Print("noise"); return misspelt{starter.New()} })
+		})
+		t.Run("a", func(t *testing.T) { t.Log("other test") })
+	}, []string{`check_test.go:\d+: PASS: .* 256 workers.* 5000 commits old`, `has a method HorizonLag\(\)`, `\nPASS\n$`}},
+	"wrong": {func(t *testing.T) { Check(t, enginetest.Xids{Bug: enginetest.OldestActive}.New) },
+		[]string{`\n +FAIL: Horizon\(\) returned`, `go test \S+xidtest -run '\^TestFixture\$' -artifacts`, `\nFAIL\n$`}},
+	"crowded": {func(t *testing.T) { Check(t, func() crowded { return crowded{starter.New()} }) },
+		[]string{`too many workers`, `scale\s+check`, `\nFAIL\n$`}},
+	"crash": {func(t *testing.T) { Check(t, endingWith(func() { go panic("lost"); select {} })) },
+		[]string{`panic: lost`, `FAIL: the engine ended the process`, `\nFAIL\n$`}},
+	"exit": {func(t *testing.T) { Check(t, endingWith(func() { os.Exit(0) })) },
+		[]string{`FAIL: the engine ended the process .*exit status 0`, `\nFAIL\n$`}},
+	"error": {func(t *testing.T) { Check(t, endingWith(func() { t.Error("disk full") })) },
+		[]string{`disk full`, `or failed the test`, `\nFAIL\n$`}},
+	"shared": {func(t *testing.T) { e := starter.New(); Check(t, func() *starter.Engine { return e }) },
+		[]string{`NO VERDICT: .*the same manager twice`, `\nFAIL\n$`}},
+	"unfit": {func(t *testing.T) { Explore(t, func() int { return 0 }) },
+		[]string{`check_test.go:\d+: NO VERDICT: int is not`, `\nFAIL\n$`}},
+	"twice": {func(t *testing.T) {
+		Check(t, enginetest.Options{}.New)
+		Check(t, enginetest.Options{}.New)
+	}, []string{`PASS: no violation`, `NO VERDICT: .* only once`, `\nFAIL\n$`}},
+	"late": {func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		(&call{t, check}).delegate(ctx)
+	}, []string{`NO VERDICT: the -timeout of go test`, `\nFAIL\n$`}},
+	"renamed": {func(t *testing.T) { t.Run(fmt.Sprint(os.Getpid()), func(t *testing.T) { Check(t, starter.New) }) },
+		[]string{`NO VERDICT: a second process of this test did not reach the call`, `\nFAIL\n$`}},
+}
+
+// TestFixture does nothing unless TestCheck starts it.
+func TestFixture(t *testing.T) {
+	if *fixture != "" {
+		fixtures[*fixture].test(t)
+	}
+}
+
+func TestCheck(t *testing.T) {
+	for name, f := range fixtures {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestFixture$", "-test.v", "-test.short", "-fixture", name)
+			temp := t.TempDir()
+			cmd.Env = append(os.Environ(), "TMPDIR="+temp)
+			out, _ := cmd.CombinedOutput()
+			expect(t, string(out), f.want...)
+			if strings.Contains(string(out), "noise") || strings.Count(string(out), "FAIL: Horizon") > 1 {
+				t.Errorf("the output has the engine's prints, or a failure twice:\n%s", out)
+			}
+			if left, err := os.ReadDir(temp); len(left) > 0 || err != nil {
+				t.Errorf("temporary files are left: %v, %v", left, err)
+			}
+		})
+	}
+}
+
+// The limits of time in a config must have no effect.
+func TestCountsLimitTheWork(t *testing.T) {
+	work := size{recordings: 6, steps: 2, commits: 300}
+	modes := []stress.Mode{{Workers: 2}, {Workers: 3}}
+	cfg := stress.Config{Manager: enginetest.Xids{}.New, Modes: modes, Clocks: []*record.Clock{record.NewCounter()}}
+	var workers []int
+	cfg.Recorded = func(c stress.Cell, _ *history.History) error { workers = append(workers, c.Mode.Workers); return nil }
+	r, err := work.record(t.Context(), cfg)
+	if slices.Sort(workers); err != nil || r.Idle() || r.Cells != 8 || !slices.Equal(workers, []int{2, 2, 2, 2, 3, 3, 3, 3}) {
+		t.Errorf("%v: %+v, with the workers %v", err, r, workers)
+	}
+	scaled := work.scale(t.Context(), scale.Config{New: enginetest.Xids{Limit: 1000}.New, Workers: 2, Patience: time.Hour,
+		Heap: func() int64 { return 0 }})
+	if scaled.Workers != 256 || scaled.Age != 300 || scaled.Ages.Writer != 300 {
+		t.Errorf("the scale check gives %+v", scaled)
+	}
+}
+
+func TestTheChildEndsBeforeTheTimeout(t *testing.T) {
+	ctx, cancel := (&call{T: t}).context()
+	defer cancel()
+	own, limited := ctx.Deadline()
+	if last, ok := t.Deadline(); limited != ok || ok && !own.Before(last) {
+		t.Errorf("the child may run until %v, and the test until %v", own, last)
+	}
+}

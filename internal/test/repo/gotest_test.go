@@ -1,0 +1,173 @@
+package repo
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
+)
+
+// write makes a file from a text, with pairs of old and new text replaced.
+func (s shell) write(name, text string, edits ...string) {
+	s.Helper()
+	for i := 0; i < len(edits); i += 2 {
+		if !strings.Contains(text, edits[i]) {
+			s.Fatalf("%s has no %q", name, edits[i])
+		}
+		text = strings.Replace(text, edits[i], edits[i+1], 1)
+	}
+	testfile.Write(s.T, filepath.Join(s.dir, name), text)
+}
+
+// starterModule has the starter and its test in the folder engine. The edits apply to the engine.
+func starterModule(t *testing.T, edits ...string) shell {
+	s := exampleModule(t)
+	s.write("engine/engine.go", testfile.Read(t, "example/starter/engine.go"), edits...)
+	s.write("engine/xidlab_test.go", testfile.Read(t, "example/starter/xidlab_test.go"))
+	return s
+}
+
+// busyMain does what a TestMain may do before the tests.
+const busyMain = `package starter
+
+import ("flag"; "fmt"; "os"; "sync"; "testing"; "time"; _ "unsafe")
+
+var slots = flag.Int("slots", 0, "")
+var ticks struct{ sync.Mutex; n int }
+
+//go:linkname nanotime runtime.nanotime
+func nanotime() int64
+
+func TestMain(m *testing.M) {
+	fmt.Print("a line without its end")
+	go func() { time.Sleep(time.Hour); panic("the watchdog has not slept") }()
+	ticked := make(chan bool)
+	go func() {
+		for close(ticked); ; time.Sleep(time.Microsecond) { ticks.Lock(); ticks.n++; ticks.Unlock() }
+	}()
+	<-ticked
+	os.Chdir("..")
+	os.Setenv("HOME", os.DevNull)
+	os.Exit(m.Run())
+}
+
+func Slots() int { return *slots }
+`
+
+// externalTest declares a timestamp engine in a test file. It fails if a flag or a tag does not reach a child.
+const externalTest = `//go:build own
+
+package starter_test
+
+import (
+	"sync"
+	"testing"
+
+	"golang.org/x/sync/errgroup"
+
+	starter "example.com/mvcc/internal/engine"
+	"example.com/mvcc/mine"
+	"xidlab/cli/xidtest"
+)
+
+type stamper struct { mu sync.Mutex; now uint64; racy bool }
+
+func (s *stamper) EndRead(uint64) {}
+func (s *stamper) StartRead() uint64 {
+	if !s.racy { s.mu.Lock(); defer s.mu.Unlock() }
+	return s.now
+}
+func (s *stamper) Commit(apply func(uint64)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	apply(s.now + 1)
+	s.now++
+	new(errgroup.Group).Wait()
+}
+
+func TestKinds(t *testing.T) {
+	newStamper := func() *stamper { return &stamper{racy: starter.Slots() != 3} }
+	t.Run("stamps (2)", func(t *testing.T) { t.Parallel(); xidtest.Check(t, newStamper); xidtest.Explore(t, newStamper) })
+	t.Run("manager", func(t *testing.T) { t.Parallel(); xidtest.Explore(t, mine.New) })
+	t.Run("racy", func(t *testing.T) { t.Parallel(); xidtest.Explore(t, func() *stamper { return &stamper{racy: true} }) })
+}
+`
+
+func TestGoTestInABusyPackage(t *testing.T) {
+	testsize.Compiles(t)
+	atRoot(t)
+	t.Parallel()
+	s := exampleModule(t)
+	s.write("internal/engine/engine.go", "package starter\n")
+	s.write("internal/engine/main_test.go", busyMain)
+	s.write("internal/engine/kinds_test.go", externalTest)
+	s.expect("cp go.mod before && go test -v -short -tags own ./internal/engine -args -slots 3", 1,
+		`--- PASS: TestKinds/stamps_\(2\)`, `--- PASS: TestKinds/manager`, `--- FAIL: TestKinds/racy`,
+		`data race.*kinds_test\.go:\d+`, `PASS: no violation in \S+ executions.*whether the vacuum keeps`)
+	s.expect("cmp go.mod before && find . -name '*.json' -o -name '*.html'", 0,
+		`^./internal/engine/testdata/xidtest/TestKinds/racy/engine-\S+\.json\n$`)
+}
+
+func TestGoTestKeepsAFailure(t *testing.T) {
+	testsize.Compiles(t)
+	atRoot(t)
+	t.Parallel()
+	const test, lock = "go test -short -run Schedules ./engine", "\te.mu.Lock()\n"
+	race := []string{"e.xmins[e.xids[0]]++\n\treturn slices.Clone(e.xids)",
+		"s := slices.Clone(e.xids)\n\te.mu.Unlock()\n" + lock + "\te.xmins[s[0]]++\n\treturn s"}
+	s, starter := starterModule(t, race...), testfile.Read(t, "example/starter/engine.go")
+	s.expect(test, 1, `switch +A pauses in Snapshot`, `saved +testdata/xidtest/TestSchedules/engine-`)
+
+	// The schedule is outdated, and the package has another name.
+	s.write("engine/engine.go", starter, append(race, "s := slices", "e.mu.Unlock()\n"+lock+"s := slices")...)
+	s.expect("mv engine other && go test -short -run Schedules ./other; mv other engine", 0,
+		`the stored schedule\s+no\s+longer`, `FAIL: the violation in testdata/\S+ still occurs`)
+
+	s.write("engine/engine.go", starter)
+	s.write("engine/testdata/xidtest/TestSchedules/notes.txt", "no schedule")
+	s.expect(test+" -v && ls engine/testdata/xidtest/TestSchedules/*.json", 0, `PASS: no violation`, `\n\S+json\n$`)
+	s.write("engine/testdata/xidtest/TestSchedules/broken.json", "{")
+	s.expect(test, 1, `NO VERDICT: \S+broken.json is not a saved violation.*delete it`)
+}
+
+// Only the model checker's build has the file that changes, and that file is in another module of a workspace.
+func TestGoTestCachesNoOutdatedPass(t *testing.T) {
+	testsize.Compiles(t)
+	atRoot(t)
+	t.Parallel()
+	s := starterModule(t, `"sync"`, `"sync"; "sizes"`, "xid = e.xids", "sizes.Use(); xid = e.xids")
+	const small = "//go:build sim\n\npackage sizes\n\nimport \"os\"\n\nfunc Use() { _ = os.Args[:0] }\n"
+	s.write("../sizes/go.mod", "module sizes\ngo 1.26\n")
+	s.write("../sizes/real.go", "//go:build !sim\n\npackage sizes\n\nfunc Use() {}\n")
+	s.write("../sizes/small.go", small, "import \"os\"", "", "_ = os.Args[:0]", "")
+	s.env = append(s.env, "GOWORK="+filepath.Join(s.dir, "../go.work"))
+	// The go command caches no test that has read a file which is younger than two seconds.
+	const test, age = "go test -short -run Schedules ./engine", "find .. -exec touch -t 202001010000 {} + && "
+	s.expect("go work init . ../sizes && "+age+test+" && "+test, 0, `\(cached\)`)
+	s.write("../sizes/small.go", small)
+	s.expect(age+test, 1, `NO VERDICT: .*small\.go:7: os.Args .*: avoid the call`)
+}
+
+// Each of these builds shares little with the others, and takes a minute.
+func TestGoTestWithVendorAndRace(t *testing.T) {
+	testsize.Compiles(t)
+	atRoot(t)
+	if !testsize.Long() {
+		t.Skip("compiles xidlab three more times: run with XIDLAB_LONG=1")
+	}
+	t.Parallel()
+	s := starterModule(t)
+	s.expect("go test -short -race -count 2 -cover ./engine", 0, `ok.*coverage: [1-9]`)
+	s.write("engine/engine.go", testfile.Read(t, "example/starter/engine.go"), "e.mu.Lock()\n\tdefer e.mu.Unlock()", "")
+	if out := s.expect("go test -short -race -run Engine ./engine", 1); strings.Count(out, "DATA RACE") != 1 {
+		t.Errorf("the race is not printed once:\n%s", out)
+	}
+	s.expect("go mod edit -droptool=xidlab/cmd/xbench && go mod tidy && go mod vendor && "+
+		"GOPROXY=off go test -short -run Schedules ./engine", 1, `data race.*engine\.go:\d+`)
+	if _, err := os.Stat(filepath.Join(s.dir, "vendor", "gonum.org")); err == nil {
+		t.Error("the test needs the plot library")
+	}
+}
