@@ -85,9 +85,10 @@ func (s shell) install() {
 func (s shell) followReadme() {
 	readme := testfile.Read(s.T, "README.md")
 	s.expect("set -e; "+block(s.T, readme, "sh", 1), 0)
-	starter := regexp.MustCompile(`\((example/\S+)\) to ` + "`(.*?)`").FindStringSubmatch(readme)
-	testfile.Write(s.T, filepath.Join(s.dir, starter[2]), testfile.Read(s.T, starter[1]))
-	want := []string{`5 passed, 0 failed(?s:.*)\nPASS`, `\nPASS`, `throughput of mine`, `report.html`}
+	for _, file := range regexp.MustCompile(`\((example/\S+)\) to `+"`(.*?)`").FindAllStringSubmatch(readme, -1) {
+		testfile.Write(s.T, filepath.Join(s.dir, file[2]), testfile.Read(s.T, file[1]))
+	}
+	want := []string{`^ok\s+example.com/mvcc/mine`, `5 passed, 0 failed(?s:.*)\nPASS`, `\nPASS`, `throughput of mine`, `report.html`}
 	for i, line := range slices.Collect(strings.Lines(block(s.T, readme, "sh", 2))) {
 		s.expect(shortenedForSessions(line), 0, want[i])
 	}
@@ -97,13 +98,14 @@ func (s shell) followReadme() {
 func (s shell) followReadmeInFull() {
 	s.install()
 	want := [][]string{
+		{`no test files`},
 		{`mine: conformance suite: [1-9]\d* passed, 0 failed`, `skipped for lack of (?s:.*)core.Retainer`},
 		{`mine`, `complete`, `Not checked: mine: whether the vacuum keeps`},
 		{`rwmutex .* procarray .* mine\n`, `Warning: mine lacks Retainer`, `leaves\s+out\s+retain`},
 		{`report.html`},
 	}
 	if testsize.Long() { // all workloads, and so a scorecard
-		want[2] = []string{`\nmine +\S+ +\S+ +grows\n`, `mine does not run .*core.Retainer`}
+		want[3] = []string{`\nmine +\S+ +\S+ +grows\n`, `mine does not run .*core.Retainer`}
 	}
 	for i, line := range slices.Collect(strings.Lines(block(s.T, testfile.Read(s.T, "README.md"), "sh", 2))) {
 		s.expect(shortened(line), 0, want[i]...)

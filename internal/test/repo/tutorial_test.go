@@ -36,6 +36,10 @@ func (s shell) followTutorial() {
 			}
 		case "diff":
 			s.patch(filepath.Join(s.dir, "mine", "engine.go"), text)
+		case "go":
+			if strings.Contains(text, "xidtest") && !strings.Contains(testfile.Read(s.T, "example/starter/xidlab_test.go"), text) {
+				s.Errorf("the starter's test lacks\n%s", text)
+			}
 		case "output":
 			if compared++; !strings.Contains(out, text) {
 				s.Errorf("the tutorial shows\n%s\nbut the command prints\n%s", text, out)
@@ -63,8 +67,13 @@ func (s shell) follow(line string) string {
 		return s.expect(command, 0, verdict...)
 	case "exits with 1":
 		out := s.expect(command, 1, verdict...)
-		if n := strings.Count(out, "\n"); n > 60 {
-			s.Errorf("%s prints %d lines:\n%s", command, n, out)
+		for failure := range strings.SplitSeq(out, "--- FAIL") {
+			if n := strings.Count(failure, "\n"); n > 60 {
+				s.Errorf("%s prints %d lines:\n%s", command, n, out)
+			}
+		}
+		if strings.HasPrefix(command, "go test") {
+			return strings.ReplaceAll(out, "\n        ", "\n")
 		}
 		return out
 	}
