@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"xidlab/cli/internal/scale"
+	"xidlab/core"
 	"xidlab/example/starter"
 	"xidlab/harness/history"
 	"xidlab/harness/record"
@@ -22,7 +23,12 @@ import (
 	"xidlab/internal/test/enginetest"
 )
 
-var fixture = flag.String("fixture", "", "the test of a user that TestFixture runs")
+var fixture string
+
+// The String of this flag does not give its value.
+func init() {
+	flag.Func("fixture", "the test that TestFixture runs", func(name string) error { fixture = name; return nil })
+}
 
 func expect(t *testing.T, text string, patterns ...string) {
 	t.Helper()
@@ -77,9 +83,11 @@ var fixtures = map[string]struct {
 			Check(t, func() misspelt { fmt.Print("noise"); return misspelt{starter.New()} })
 		})
 		t.Run("a", func(t *testing.T) { t.Log("other test") })
-	}, []string{`check_test.go:\d+: PASS: .* 256 workers.* 5000 commits old`, `has a method HorizonLag\(\)`, `\nPASS\n$`}},
+	}, []string{`check_test.go:\d+: PASS: .* 256 workers.* 5000 commits old`,
+		`has a method HorizonLag\(\)`, `\nPASS\n$`}},
 	"wrong": {func(t *testing.T) { Check(t, enginetest.Xids{Bug: enginetest.OldestActive}.New) },
-		[]string{`\n +FAIL: Horizon\(\) returned`, `go test \S+xidtest -run '\^TestFixture\$' -artifacts`, `\nFAIL\n$`}},
+		[]string{`\n +FAIL: Horizon\(\) returned`, `go test \S+xidtest -run '\^TestFixture\$' .*-fixture wrong -- operand repeats`,
+			`\nFAIL\n$`}},
 	"crowded": {func(t *testing.T) { Check(t, func() crowded { return crowded{starter.New()} }) },
 		[]string{`too many workers`, `scale\s+check`, `\nFAIL\n$`}},
 	"crash": {func(t *testing.T) { Check(t, endingWith(func() { go panic("lost"); select {} })) },
@@ -96,6 +104,8 @@ var fixtures = map[string]struct {
 		Check(t, enginetest.Options{}.New)
 		Check(t, enginetest.Options{}.New)
 	}, []string{`PASS: no violation`, `NO VERDICT: .* only once`, `\nFAIL\n$`}},
+	"stuck": {func(t *testing.T) { Check(t, func() *starter.Engine { <-make(chan bool); return nil }) },
+		[]string{`in the constructor: deadlock(?s:.*)check_test.go:\d+`, `\nFAIL\n$`}},
 	"late": {func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
@@ -107,8 +117,8 @@ var fixtures = map[string]struct {
 
 // TestFixture does nothing unless TestCheck starts it.
 func TestFixture(t *testing.T) {
-	if *fixture != "" {
-		fixtures[*fixture].test(t)
+	if fixture != "" {
+		fixtures[fixture].test(t)
 	}
 }
 
@@ -116,7 +126,8 @@ func TestCheck(t *testing.T) {
 	for name, f := range fixtures {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestFixture$", "-test.v", "-test.short", "-fixture", name)
+			cmd := exec.CommandContext(t.Context(), os.Args[0],
+				"-test.run", "^TestFixture$", "-test.v", "-test.short", "-fixture", name, "--", "operand")
 			temp := t.TempDir()
 			cmd.Env = append(os.Environ(), "TMPDIR="+temp)
 			out, _ := cmd.CombinedOutput()
@@ -137,13 +148,17 @@ func TestCountsLimitTheWork(t *testing.T) {
 	modes := []stress.Mode{{Workers: 2}, {Workers: 3}}
 	cfg := stress.Config{Manager: enginetest.Xids{}.New, Modes: modes, Clocks: []*record.Clock{record.NewCounter()}}
 	var workers []int
-	cfg.Recorded = func(c stress.Cell, _ *history.History) error { workers = append(workers, c.Mode.Workers); return nil }
+	cfg.Recorded = func(c stress.Cell, _ *history.History) error {
+		workers = append(workers, c.Mode.Workers)
+		return nil
+	}
 	r, err := work.record(t.Context(), cfg)
-	if slices.Sort(workers); err != nil || r.Idle() || r.Cells != 8 || !slices.Equal(workers, []int{2, 2, 2, 2, 3, 3, 3, 3}) {
+	slices.Sort(workers)
+	if err != nil || r.Idle() || r.Cells != 8 || !slices.Equal(workers, []int{2, 2, 2, 2, 3, 3, 3, 3}) {
 		t.Errorf("%v: %+v, with the workers %v", err, r, workers)
 	}
-	scaled := work.scale(t.Context(), scale.Config{New: enginetest.Xids{Limit: 1000}.New, Workers: 2, Patience: time.Hour,
-		Heap: func() int64 { return 0 }})
+	scaled := work.scale(t.Context(), scale.Config{New: enginetest.Xids{Limit: 1000}.New, Workers: 2,
+		Patience: time.Hour, Heap: func() int64 { return 0 }})
 	if scaled.Workers != 256 || scaled.Age != 300 || scaled.Ages.Writer != 300 {
 		t.Errorf("the scale check gives %+v", scaled)
 	}
@@ -155,5 +170,23 @@ func TestTheChildEndsBeforeTheTimeout(t *testing.T) {
 	own, limited := ctx.Deadline()
 	if last, ok := t.Deadline(); limited != ok || ok && !own.Before(last) {
 		t.Errorf("the child may run until %v, and the test until %v", own, last)
+	}
+}
+
+// Each kind of recording has two, and only the managers of one kind are wrong.
+func TestEachKindOfRecordingCanFail(t *testing.T) {
+	for _, takingTurns := range []bool{true, false} {
+		recorded := 0
+		cfg := stress.Config{Modes: []stress.Mode{{Workers: 2}, {Workers: 3}}, Clocks: []*record.Clock{record.NewCounter()}}
+		cfg.Recorded = func(stress.Cell, *history.History) error { recorded++; return nil }
+		cfg.Manager = func() core.Manager {
+			if recorded < 2 == takingTurns {
+				return enginetest.Xids{Bug: enginetest.IdleZero}.New()
+			}
+			return enginetest.Xids{}.New()
+		}
+		if r, err := (size{recordings: 2, steps: 2}).record(t.Context(), cfg); err != nil || r.Violation == nil {
+			t.Errorf("taking turns %v: no violation, and the error %v", takingTurns, err)
+		}
 	}
 }

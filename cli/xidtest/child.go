@@ -1,12 +1,11 @@
 package xidtest
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"runtime"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"testing"
@@ -19,8 +18,9 @@ import (
 	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/harness/stress"
-	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
+	"xidlab/internal/stack"
 	"xidlab/variants"
 )
 
@@ -28,6 +28,7 @@ import (
 const (
 	callVariable      = "XIDTEST_CALL"
 	reportVariable    = "XIDTEST_REPORT" // a file, which stays empty until there is a verdict
+	rerunVariable     = "XIDTEST_RERUN"
 	artifactsVariable = "XIDTEST_ARTIFACTS"
 	uncheckedVariable = "XIDTEST_UNCHECKED"
 )
@@ -49,8 +50,8 @@ const mostWorkers = 8
 // serve runs the command in the child, and ends that process.
 func (c *call) serve(open func() core.Manager) {
 	sched.StopOutsiders()
-	info, _ := debug.ReadBuildInfo()
-	pkg, work := strings.TrimSuffix(info.Path, ".test"), usual
+	pkg, _ := builtWith()
+	work := usual
 	if testing.Short() {
 		work = short
 	}
@@ -60,19 +61,28 @@ func (c *call) serve(open func() core.Manager) {
 	}
 	inv := &base.Invocation{System: base.RealSystem(), Variants: []variants.Variant{v}, Out: os.Stdout, Log: os.Stderr}
 	explorecmd.ServeIfWorker(inv)
+	go func() {
+		_, _ = io.Copy(io.Discard, os.Stdin) // until the parent has ended
+		endGroup(os.Getpid())
+		os.Exit(exit.Interrupted)
+	}()
 	var out, notes strings.Builder
 	inv.Out, inv.Log, inv.Stress, inv.Scale = &out, &notes, work.record, work.scale
-	rerun := format.Command([]string{"go", "test", pkg, "-run", c.pattern()})
-	inv.Test = &base.Test{Rerun: rerun, Executions: work.executions}
+	isLog := func(arg string) bool { return strings.HasPrefix(arg, logFlag) }
+	inv.Test = &base.Test{Rerun: os.Getenv(rerunVariable), Executions: work.executions,
+		Args: slices.DeleteFunc(arguments, isLog)}
+	report := os.Getenv(reportVariable)
+	if err := os.WriteFile(report, nil, 0o666); err != nil {
+		c.Fatal(err)
+	}
 	command := checkcmd.Command(inv)
 	args := []string{"-threads=2,8", "-pinned=false", "-clock=counter", "-o", os.Getenv(artifactsVariable)}
-	if c.command == explore {
+	if c.command == check {
+		c.awaitFirst(open)
+	} else {
+		_ = os.Chdir(folder) // the parent has just started this process there
 		command, args = explorecmd.Command(inv), []string{"-budget=10000h", "-variant", v.Name, "-o", c.kept(),
 			fmt.Sprint("-processes=", min(runtime.GOMAXPROCS(0), mostWorkers)), fmt.Sprint("-progress=", work == usual)}
-	}
-	report := os.Getenv(reportVariable)
-	if err := cmp.Or(os.Chdir(folder), os.WriteFile(report, nil, 0o666)); err != nil {
-		c.Fatal(err)
 	}
 	err := command.ParseAndRun(context.Background(), args)
 	text := out.String() + inv.Verdict
@@ -87,7 +97,21 @@ func (c *call) serve(open func() core.Manager) {
 		text = inv.Verdict // the table of the searches has hundreds of lines
 	}
 	_ = os.WriteFile(report, []byte(strings.TrimSpace(text+"\n"+notes.String())), 0o666) // or else the parent fails
+	flushLog()
 	os.Exit(exit.Code(err))
+}
+
+// awaitFirst fails the test if the constructor blocks. The checks watch only later calls.
+func (c *call) awaitFirst(open func() core.Manager) {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer func() { _ = recover() }() // the command reports a panic
+		lifecycle.Close(open())
+	}()
+	if blocked := stack.Await(c.Context(), done, checkcmd.ConformanceTimeout, nil); blocked != "" {
+		c.Fatal("in the constructor:", blocked)
+	}
 }
 
 // record first lets the workers take turns at every call, so that calls overlap on any machine. Then they run freely.

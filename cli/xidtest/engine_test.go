@@ -102,7 +102,8 @@ func TestKindsOfEngines(t *testing.T) {
 		{opened(t, new(discarder)), reflect.TypeFor[*discarder](), calllog.Timestamps, true},
 	} {
 		if e := calllog.Of(c.m); e.Value.Type() != c.engine || e.Style != c.style || horizon.Absent(c.m) == c.vacuum {
-			t.Errorf("%v is seen as %v of style %d; no vacuum: %v", c.engine, e.Value.Type(), e.Style, horizon.Absent(c.m))
+			t.Errorf("%v is seen as %v of style %d; no vacuum: %v",
+				c.engine, e.Value.Type(), e.Style, horizon.Absent(c.m))
 		}
 	}
 	manager, design := mine.New(), hekaton.New()

@@ -1,12 +1,9 @@
 package xidtest
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"flag"
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime/debug"
@@ -17,7 +14,6 @@ import (
 	"time"
 
 	"xidlab/cli/internal/build"
-	"xidlab/cli/internal/command/base"
 	"xidlab/internal/format"
 )
 
@@ -34,11 +30,22 @@ const check, explore = "Check", "Explore"
 
 func (c *call) String() string { return c.command + " " + c.Name() }
 
-// A test may change its folder and its environment. The child starts with the original ones, and does the same.
+// A test may change these. The child starts with the original ones, and does the same.
 var (
 	folder, _   = os.Getwd()
-	environment = slices.Clip(os.Environ())
+	environment = os.Environ()
+	arguments   = slices.Clone(os.Args[1:])
 )
+
+// builtWith returns the import path of the tested package, and the build tags.
+func builtWith() (pkg, tags string) {
+	info, _ := debug.ReadBuildInfo()
+	info = cmp.Or(info, new(debug.BuildInfo))
+	if i := slices.IndexFunc(info.Settings, func(s debug.BuildSetting) bool { return s.Key == "-tags" }); i >= 0 {
+		tags = info.Settings[i].Value
+	}
+	return strings.TrimSuffix(info.Path, ".test"), tags
+}
 
 var made sync.Map // has the calls of the tests that are running
 
@@ -69,7 +76,8 @@ func (c *call) delegate(ctx context.Context) {
 	case err == nil:
 		c.Log(report)
 	case ctx.Err() != nil:
-		c.Error("NO VERDICT: the -timeout of go test was nearly over: raise it, or do less with -short")
+		c.Error("NO VERDICT: the -timeout of go test was nearly over: raise it, do less with -short, " +
+			"or turn off any wait in the engine's commits")
 	case report != "":
 		c.Error("\n" + report)
 	default:
@@ -79,17 +87,13 @@ func (c *call) delegate(ctx context.Context) {
 
 // rebuild runs the child with the model checker's instrumentation.
 func (c *call) rebuild(ctx context.Context) (report string, err error) {
-	tags := "sim"
-	info, _ := debug.ReadBuildInfo()
-	if i := slices.IndexFunc(info.Settings, func(s debug.BuildSetting) bool { return s.Key == "-tags" }); i >= 0 {
-		tags += "," + info.Settings[i].Value
-	}
-	m, err := build.Open(ctx, folder, tags, environment...)
+	_, tags := builtWith()
+	m, err := build.Open(ctx, folder, "sim,"+tags, environment...)
 	if err != nil {
 		return "", err
 	}
 	defer m.Close()
-	if err := c.watchSources(ctx, m); err != nil {
+	if err := watchSources(ctx, m); err != nil {
 		return "", err
 	}
 	exe, unchecked, err := m.Tests(ctx)
@@ -99,54 +103,23 @@ func (c *call) rebuild(ctx context.Context) (report string, err error) {
 	return c.start(ctx, exe, uncheckedVariable+"="+strings.Join(unchecked, ", "))
 }
 
-// start runs exe as the child. It returns no report if there is no verdict from that process.
-func (c *call) start(ctx context.Context, exe string, variables ...string) (report string, err error) {
-	cmd, temp := exec.CommandContext(ctx, exe, "-test.run="+c.pattern()), c.TempDir()
-	flag.Visit(func(f *flag.Flag) {
-		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" || f.Name == "test.timeout" {
-			cmd.Args = append(cmd.Args, "-"+f.Name+"="+f.Value.String())
-		}
-	})
-	file := filepath.Join(temp, "report")
-	cmd.Dir, cmd.WaitDelay = folder, time.Second
-	cmd.Env = slices.Concat(environment, variables, []string{callVariable + "=" + c.String(), "TMPDIR=" + temp,
-		reportVariable + "=" + file, "GORACE=" + os.Getenv("GORACE") + " halt_on_error=1"})
-	printed, err := cmd.CombinedOutput()
-	text, unreached := os.ReadFile(file)
-	lines := strings.Split(strings.TrimSpace(format.Printable(base.Condensed(printed))), "\n")
-	switch output := strings.Join(format.Shorten(lines, 60, ""), "\n"); {
-	case len(text) > 0 && cmd.ProcessState.Success():
-		return string(text), nil
-	case len(text) > 0, cmd.ProcessState == nil:
-		return string(text), err
-	case unreached != nil:
-		return "", errors.New("a second process of this test did not reach the call: let TestMain and the test run " +
-			"twice at once, and give subtests fixed names. That process printed:\n" + output)
-	default:
-		err = fmt.Errorf("FAIL: the engine ended the process or failed the test (%v)", cmd.ProcessState)
-		return output + "\n" + err.Error(), err
-	}
-}
-
 // pattern selects the test for -run.
 func (c *call) pattern() string {
 	return "^" + strings.ReplaceAll(regexp.QuoteMeta(c.Name()), "/", "$/^") + "$"
 }
 
+// rerun returns the shell command that runs only this test, with the same tags and the user's own flags.
+func (c *call) rerun() string {
+	pkg, tags := builtWith()
+	words := []string{"go", "test", pkg, "-run", c.pattern()}
+	if tags != "" {
+		words = append(words, "-tags", tags)
+	}
+	isTesting := func(arg string) bool { return strings.HasPrefix(arg, "-test.") }
+	return format.Command(append(words, slices.DeleteFunc(slices.Clone(arguments), isTesting)...))
+}
+
 // kept returns the folder of the failing schedules.
 func (c *call) kept() string {
 	return filepath.Join("testdata", "xidtest", regexp.MustCompile(`[^\pL\d_/=-]`).ReplaceAllString(c.Name(), "_"))
-}
-
-// watchSources makes a cached pass depend on the files that only the child uses, such as those with the sim tag.
-// The go command notes the folders that a test reads, but only if their names begin with that of the module.
-func (c *call) watchSources(ctx context.Context, m *build.Module) error {
-	dirs, err := m.Folders(ctx)
-	physical, _ := filepath.EvalSymlinks(folder)
-	for _, dir := range append(dirs, filepath.Join(physical, c.kept())) {
-		if relative, err := filepath.Rel(physical, dir); err == nil {
-			_, _ = os.ReadDir(folder + string(filepath.Separator) + relative) // the attempt counts
-		}
-	}
-	return err
 }

@@ -1,6 +1,7 @@
 package instrument
 
 import (
+	"errors"
 	"slices"
 
 	"golang.org/x/tools/go/packages"
@@ -31,6 +32,9 @@ func (p *program) loadPackages(cfg *packages.Config, paths []string) (loaded []*
 		if pkg.ForTest != "" {
 			loaded, p.tests = append(loaded, pkg), append(p.tests, pkg.PkgPath)
 		}
+	}
+	if err == nil && p.tests == nil {
+		err = errors.New("the tag sim excludes all test files: remove the build constraint of this test")
 	}
 	return loaded, err
 }

@@ -7,9 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/core"
+	"xidlab/core/timestamp"
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
 	"xidlab/internal/test/enginetest"
+	"xidlab/sim/sync"
 	"xidlab/variants"
 )
 
@@ -70,4 +73,37 @@ func TestCountsLimitEachSearch(t *testing.T) {
 			t.Errorf("%s: the limits 1 and 2 give %d and %d executions", family.Name, few, more)
 		}
 	}
+}
+
+// A search of a spinning engine is never complete, so only the highest bound ends it.
+func TestCountedSearchesEndAtThreePreemptions(t *testing.T) {
+	open := func() core.Manager { return core.SessionsOnly{Design: timestamp.AdaptWithoutVacuum(new(yielding))} }
+	program := explore.Program{Name: "two", Text: "x=c.Begin y=d.Begin; c.Commit(x) || d.Commit(y)"}
+	if o := counted(open, []explore.Program{program}, 1e6)[0]; o.Config.Bound != 3 || !o.Stats.Exhausted || o.ended() {
+		t.Errorf("the search ends with %+v", o)
+	}
+}
+
+type yielding struct {
+	mu  sync.Mutex
+	now uint64
+}
+
+func (*yielding) EndRead(uint64) {}
+
+func (y *yielding) StartRead() uint64 {
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	return y.now
+}
+
+func (y *yielding) Commit(apply func(uint64)) {
+	for range 4 {
+		sched.Pause()
+		y.StartRead()
+	}
+	y.mu.Lock()
+	defer y.mu.Unlock()
+	y.now++
+	apply(y.now)
 }

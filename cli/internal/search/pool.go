@@ -115,7 +115,7 @@ func startWorker(args []string) (*process, error) {
 	}
 	w := &process{cmd: exec.Command(self, args...)}
 	w.cmd.Env = append(os.Environ(), isWorker+"=1")
-	w.cmd.Stderr = &w.stderr
+	w.cmd.Stderr, w.cmd.WaitDelay = &w.stderr, time.Second // a server of a TestMain may keep the pipe open
 	out, err := w.cmd.StdoutPipe()
 	if err != nil {
 		return nil, err

@@ -33,7 +33,7 @@ func starterModule(t *testing.T, edits ...string) shell {
 // busyMain does what a TestMain may do before the tests.
 const busyMain = `package starter
 
-import ("flag"; "fmt"; "os"; "sync"; "testing"; "time"; _ "unsafe")
+import ("flag"; "fmt"; "os"; "os/exec"; "sync"; "testing"; "time"; _ "unsafe")
 
 var slots = flag.Int("slots", 0, "")
 var ticks struct{ sync.Mutex; n int }
@@ -49,16 +49,24 @@ func TestMain(m *testing.M) {
 		for close(ticked); ; time.Sleep(time.Microsecond) { ticks.Lock(); ticks.n++; ticks.Unlock() }
 	}()
 	<-ticked
+	if os.Getenv("XIDTEST_CALL") != "" {
+		server := exec.Command("sleep", "3600")
+		server.Stderr, server.ExtraFiles = os.Stderr, []*os.File{held()}
+		server.Start()
+	}
 	os.Chdir("..")
 	os.Setenv("HOME", os.DevNull)
 	os.Exit(m.Run())
 }
 
+// held opens a pipe whose reader waits for all servers.
+func held() *os.File { f, _ := os.OpenFile("../../held", os.O_WRONLY, 0); return f }
+
 func Slots() int { return *slots }
 `
 
 // externalTest declares a timestamp engine in a test file. It fails if a flag or a tag does not reach a child.
-const externalTest = `//go:build own
+const externalTest = `//go:build own && other
 
 package starter_test
 
@@ -104,11 +112,28 @@ func TestGoTestInABusyPackage(t *testing.T) {
 	s.write("internal/engine/engine.go", "package starter\n")
 	s.write("internal/engine/main_test.go", busyMain)
 	s.write("internal/engine/kinds_test.go", externalTest)
-	s.expect("cp go.mod before && go test -v -short -tags own ./internal/engine -args -slots 3", 1,
+	const test = "go test -v -short -tags own,other ./internal/engine -slots 3"
+	s.expect("cp go.mod before; mkfifo held; cat held & exec 3>held; "+test+" 3>&-; code=$?; exec 3>&-; wait; exit $code", 1,
+		`replay +go test example.com/mvcc/internal/engine -run \S+ -tags own,other -slots 3\n`,
 		`--- PASS: TestKinds/stamps_\(2\)`, `--- PASS: TestKinds/manager`, `--- FAIL: TestKinds/racy`,
 		`data race.*kinds_test\.go:\d+`, `PASS: no violation in \S+ executions.*whether the vacuum keeps`)
 	s.expect("cmp go.mod before && find . -name '*.json' -o -name '*.html'", 0,
 		`^./internal/engine/testdata/xidtest/TestKinds/racy/engine-\S+\.json\n$`)
+}
+
+// A pass that is not cached must not compile a downloaded library again.
+func TestGoTestCompilesALibraryOnce(t *testing.T) {
+	testsize.Compiles(t)
+	atRoot(t)
+	t.Parallel()
+	s := starterModule(t, `"sync"`, `"sync"; "golang.org/x/sync/errgroup"`, "type Engine", "var _ errgroup.Group\n\ntype Engine")
+	s.write("../tool", "#!/bin/sh\necho \"$@\" >>\"$0.log\"\nexec \"$@\"\n")
+	s.env = append(s.env, "GOFLAGS=-toolexec="+filepath.Join(s.dir, "../tool"))
+	const test = "go test -short -count 1 -run Schedules ./engine"
+	log := s.expect("chmod +x ../tool && "+test+" && rm ../tool.log && "+test+" && cat ../tool.log", 0, `/link `)
+	if strings.Contains(log, "-p golang.org/x/sync/errgroup") {
+		t.Errorf("the second run compiles errgroup:\n%s", log)
+	}
 }
 
 func TestGoTestKeepsAFailure(t *testing.T) {
@@ -121,13 +146,14 @@ func TestGoTestKeepsAFailure(t *testing.T) {
 	s, starter := starterModule(t, race...), testfile.Read(t, "example/starter/engine.go")
 	s.expect(test, 1, `switch +A pauses in Snapshot`, `saved +testdata/xidtest/TestSchedules/engine-`)
 
+	s.write("engine/testdata/xidtest/TestSchedules/.DS_Store", "no schedule")
+
 	// The schedule is outdated, and the package has another name.
 	s.write("engine/engine.go", starter, append(race, "s := slices", "e.mu.Unlock()\n"+lock+"s := slices")...)
 	s.expect("mv engine other && go test -short -run Schedules ./other; mv other engine", 0,
 		`the stored schedule\s+no\s+longer`, `FAIL: the violation in testdata/\S+ still occurs`)
 
 	s.write("engine/engine.go", starter)
-	s.write("engine/testdata/xidtest/TestSchedules/notes.txt", "no schedule")
 	s.expect(test+" -v && ls engine/testdata/xidtest/TestSchedules/*.json", 0, `PASS: no violation`, `\n\S+json\n$`)
 	s.write("engine/testdata/xidtest/TestSchedules/broken.json", "{")
 	s.expect(test, 1, `NO VERDICT: \S+broken.json is not a saved violation.*delete it`)
@@ -147,8 +173,25 @@ func TestGoTestCachesNoOutdatedPass(t *testing.T) {
 	// The go command caches no test that has read a file which is younger than two seconds.
 	const test, age = "go test -short -run Schedules ./engine", "find .. -exec touch -t 202001010000 {} + && "
 	s.expect("go work init . ../sizes && "+age+test+" && "+test, 0, `\(cached\)`)
+	s.write("engine/testdata/xidtest/TestSchedules/broken.json", "{")
+	s.expect(age+test, 1, `broken.json`)
+	s.expect("rm -r engine/testdata && "+age+test+" && "+test, 0, `\(cached\)`)
 	s.write("../sizes/small.go", small)
 	s.expect(age+test, 1, `NO VERDICT: .*small\.go:7: os.Args .*: avoid the call`)
+}
+
+// Only the children make engines, and so read their settings.
+func TestGoTestCachesNoPassOfOtherSettings(t *testing.T) {
+	testsize.Compiles(t)
+	atRoot(t)
+	t.Parallel()
+	s := starterModule(t, `"sync"`, `"sync"; "os"`, "{ return &Engine{", `{
+		if text, _ := os.ReadFile("settings"); len(text) > 0 || os.Getenv("BROKEN") != "" { panic("broken") }
+		return &Engine{`)
+	const test, age = "go test -short -run Engine ./engine", "find . -exec touch -t 202001010000 {} + && "
+	s.expect("touch engine/settings && "+age+test+" && "+test, 0, `\(cached\)`)
+	s.expect("BROKEN=1 "+test, 1, `New fails with "broken"`)
+	s.expect("echo 1 >engine/settings && "+age+test, 1, `New fails with "broken"`)
 }
 
 // Each of these builds shares little with the others, and takes a minute.
@@ -162,8 +205,9 @@ func TestGoTestWithVendorAndRace(t *testing.T) {
 	s := starterModule(t)
 	s.expect("go test -short -race -count 2 -cover ./engine", 0, `ok.*coverage: [1-9]`)
 	s.write("engine/engine.go", testfile.Read(t, "example/starter/engine.go"), "e.mu.Lock()\n\tdefer e.mu.Unlock()", "")
-	if out := s.expect("go test -short -race -run Engine ./engine", 1); strings.Count(out, "DATA RACE") != 1 {
-		t.Errorf("the race is not printed once:\n%s", out)
+	out := s.expect("go test -short -race -run Engine ./engine", 1, `Previous .*\n.*\n.*engine\.go`, `FAIL: the race detector`)
+	if strings.Count(out, "DATA RACE") != 1 || strings.Count(out, "\n") > 60 {
+		t.Errorf("the race is not printed once and briefly:\n%s", out)
 	}
 	s.expect("go mod edit -droptool=xidlab/cmd/xbench && go mod tidy && go mod vendor && "+
 		"GOPROXY=off go test -short -run Schedules ./engine", 1, `data race.*engine\.go:\d+`)

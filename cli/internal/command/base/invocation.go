@@ -29,6 +29,7 @@ type Invocation struct {
 
 // A Test is a Go test that runs a command on its own engine.
 type Test struct {
-	Rerun      string // the shell command that runs it alone
-	Executions int    // limits each search of the model checker
+	Rerun      string   // the shell command that runs it alone
+	Args       []string // lead a further process of the executable to the same call
+	Executions int      // limits each search of the model checker
 }

@@ -237,7 +237,7 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 		unwritten = exit.Join(unwritten, render.Check(inv.Out, cfg, base.Measured(subjects), reports, lacks))
 		fmt.Fprintln(inv.Out)
 	} else if inv.Test != nil {
-		fmt.Fprintln(inv.Out, inv.Test.Rerun, "-artifacts repeats the check, and keeps any saved files")
+		fmt.Fprintln(inv.Out, inv.Test.Rerun, "repeats the check; with -artifacts, it keeps any saved files")
 	} else {
 		fmt.Fprintf(inv.Out, "%s %s repeats the check, although real threads may take another schedule\n", base.SelfCommand(), format.Line(format.Command(inv.Args)))
 	}

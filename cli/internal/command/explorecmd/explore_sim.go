@@ -73,7 +73,7 @@ func explorePrograms(ctx context.Context, inv *base.Invocation, f *exploreFlags)
 		if err := replayKept(ctx, inv, f.out); err != nil {
 			return err
 		}
-		failures.Command, failures.Test, f.workerArgs = inv.Test.Rerun, true, os.Args[1:]
+		failures.Command, failures.Test, f.workerArgs = inv.Test.Rerun, true, inv.Test.Args
 	}
 	var undecided []string // each reason of a variant once
 	reasons := map[[2]string]bool{}
