@@ -173,14 +173,15 @@ func TestTheChildEndsBeforeTheTimeout(t *testing.T) {
 	}
 }
 
-// Each kind of recording has two, and only the managers of one kind are wrong.
+// The first two recordings take turns. Only the managers of one kind of recording are wrong.
 func TestEachKindOfRecordingCanFail(t *testing.T) {
 	for _, takingTurns := range []bool{true, false} {
 		recorded := 0
-		cfg := stress.Config{Modes: []stress.Mode{{Workers: 2}, {Workers: 3}}, Clocks: []*record.Clock{record.NewCounter()}}
+		cfg := stress.Config{Modes: []stress.Mode{{Workers: 2}, {Workers: 3}}}
+		cfg.Clocks = []*record.Clock{record.NewCounter()}
 		cfg.Recorded = func(stress.Cell, *history.History) error { recorded++; return nil }
 		cfg.Manager = func() core.Manager {
-			if recorded < 2 == takingTurns {
+			if takingTurns && recorded == 0 || !takingTurns && recorded >= 2 {
 				return enginetest.Xids{Bug: enginetest.IdleZero}.New()
 			}
 			return enginetest.Xids{}.New()
