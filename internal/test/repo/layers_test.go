@@ -160,7 +160,7 @@ cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
 cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/recorder internal/scorecard internal/verdict internal/stack internal/parameter
 cli/internal/command       : variants harness/workload cli/internal/command/*
-cli/xidtest                : core core/timestamp core/xids variants harness/stress cli/internal/build cli/internal/scale cli/internal/command/* internal/format internal/sched
+cli/xidtest                : core core/timestamp core/xids variants harness/stress cli/internal/build cli/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 internal/test/testfile     :
