@@ -29,13 +29,13 @@ type exploreFlags struct {
 	starvation                         bool
 	with                               base.WithFlag
 	replay, out, save                  string
-	workerArgs                         []string
+	test                               *base.Test // or nil
 }
 
 const exploreBudget = 3 * time.Minute
 
 func Command(inv *base.Invocation) *ffcli.Command {
-	f := &exploreFlags{}
+	f := &exploreFlags{test: inv.Test}
 	fs := flagset.New("explore", &inv.Help)
 	f.with.Define(fs)
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")

@@ -73,7 +73,7 @@ func explorePrograms(ctx context.Context, inv *base.Invocation, f *exploreFlags)
 		if err := replayKept(ctx, inv, f.out); err != nil {
 			return err
 		}
-		failures.Command, failures.Test, f.workerArgs = inv.Test.Rerun, true, inv.Test.Args
+		failures.Command, failures.Test = inv.Test.Rerun, true
 	}
 	var undecided []string // each reason of a variant once
 	reasons := map[[2]string]bool{}
@@ -251,7 +251,10 @@ const leastExtended = time.Millisecond
 // a verdict, it runs them again with a minimum time for each.
 func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(*search.Job, *search.Outcome)) (findings, error) {
 	started := time.Now()
-	pool := search.Pool{Processes: f.processes, Budget: f.budget, Args: f.workerArgs}
+	pool := search.Pool{Processes: f.processes, Budget: f.budget}
+	if f.test != nil {
+		pool.Args = f.test.Args
+	}
 	outcomes, err := pool.Run(ctx, jobs, done)
 	if err == nil && f.budget >= leastExtended && f.needsTime(jobs, outcomes) {
 		pool.Least = min(max(f.budget/300, 200*time.Millisecond), time.Second)
