@@ -115,14 +115,15 @@ var fixtures = map[string]struct {
 		[]string{`NO VERDICT: a second process of this test did not reach the call`, `\nFAIL\n$`}},
 }
 
-// TestFixture does nothing unless TestCheck starts it.
+// TestFixture does nothing unless TestOutputOfFixtures starts it.
 func TestFixture(t *testing.T) {
 	if fixture != "" {
 		fixtures[fixture].test(t)
 	}
 }
 
-func TestCheck(t *testing.T) {
+//ci:skip race -- Its children take a minute there. TestGoTestWithVendorAndRace covers that build.
+func TestOutputOfFixtures(t *testing.T) {
 	for name, f := range fixtures {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
