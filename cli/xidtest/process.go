@@ -39,7 +39,7 @@ func (c *call) start(ctx context.Context, exe string, variables ...string) (repo
 	output := strings.TrimSpace(format.Printable(base.Condensed(printed)))
 	excerpt := strings.Join(format.Shorten(strings.Split(output, "\n"), 60, ""), "\n")
 	switch {
-	case cmd.ProcessState.ExitCode() == raceExit:
+	case cmd.ProcessState.ExitCode() == base.RaceExit:
 		return checkerFrames.ReplaceAllString(output, "") + "\nFAIL: the race detector found a data race", err
 	case len(text) > 0 && cmd.ProcessState.Success():
 		return string(text), nil
@@ -52,8 +52,6 @@ func (c *call) start(ctx context.Context, exe string, variables ...string) (repo
 	err = fmt.Errorf("FAIL: the engine ended the process or failed the test (%v)", cmd.ProcessState)
 	return excerpt + "\n" + err.Error(), err
 }
-
-const raceExit = 66
 
 // checkerFrames matches the hundreds of frames in a report of the race detector that are not the engine's.
 var checkerFrames = regexp.MustCompile(

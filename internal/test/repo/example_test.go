@@ -42,15 +42,20 @@ func (s shell) expect(line string, code int, patterns ...string) string {
 // manager writes the example into a folder, with pairs of old and new text replaced.
 func (s shell) manager(folder string, edits ...string) (source string) {
 	s.Helper()
-	source = testfile.Read(s.T, "example/mine/mine.go")
+	return s.write(filepath.Join(folder, "mine.go"), testfile.Read(s.T, "example/mine/mine.go"), edits...)
+}
+
+// write makes a file from a text, with pairs of old and new text replaced. It returns the content.
+func (s shell) write(name, text string, edits ...string) string {
+	s.Helper()
 	for edit := range slices.Chunk(edits, 2) {
-		if !strings.Contains(source, edit[0]) {
-			s.Fatalf("the example has no %q", edit[0])
+		if !strings.Contains(text, edit[0]) {
+			s.Fatalf("%s has no %q", name, edit[0])
 		}
-		source = strings.Replace(source, edit[0], edit[1], 1)
+		text = strings.Replace(text, edit[0], edit[1], 1)
 	}
-	testfile.Write(s.T, filepath.Join(s.dir, folder, "mine.go"), source)
-	return source
+	testfile.Write(s.T, filepath.Join(s.dir, name), text)
+	return text
 }
 
 // besideClone returns an empty folder, with XIDLAB set to the path of this clone.

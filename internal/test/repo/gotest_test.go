@@ -10,18 +10,6 @@ import (
 	"xidlab/internal/test/testsize"
 )
 
-// write makes a file from a text, with pairs of old and new text replaced.
-func (s shell) write(name, text string, edits ...string) {
-	s.Helper()
-	for i := 0; i < len(edits); i += 2 {
-		if !strings.Contains(text, edits[i]) {
-			s.Fatalf("%s has no %q", name, edits[i])
-		}
-		text = strings.Replace(text, edits[i], edits[i+1], 1)
-	}
-	testfile.Write(s.T, filepath.Join(s.dir, name), text)
-}
-
 // starterModule has the starter and its test in the folder engine. The edits apply to the engine.
 func starterModule(t *testing.T, edits ...string) shell {
 	s := exampleModule(t)
@@ -155,6 +143,11 @@ func TestGoTestKeepsAFailure(t *testing.T) {
 
 	s.write("engine/engine.go", starter)
 	s.expect(test+" -v && ls engine/testdata/xidtest/TestSchedules/*.json", 0, `PASS: no violation`, `\n\S+json\n$`)
+
+	// A timer keeps every search incomplete, so the outdated file cannot be settled.
+	s.write("engine/engine.go", starter, `"sync"`, `"sync"; "time"`, "e.xmins[e.xids[0]]++",
+		"time.AfterFunc(time.Millisecond, func() {}).Stop(); e.xmins[e.xids[0]]++")
+	s.expect(test+" -v", 0, `PASS: no violation`, `no longer matches the code;(?s:.*)not\s+complete`)
 	s.write("engine/testdata/xidtest/TestSchedules/broken.json", "{")
 	s.expect(test, 1, `NO VERDICT: \S+broken.json is not a saved violation.*delete it`)
 }

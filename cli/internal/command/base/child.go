@@ -29,8 +29,8 @@ const doneSuffix = ".done"
 // LogVariable tells a child that file descriptor 3 is its log. Descriptor 2 then leads to a crashFilter.
 const LogVariable = "XBENCH_LOG_FILE"
 
-// raceExit is the exit code of a program in which the race detector has reported a race.
-const raceExit = 66
+// RaceExit is the exit code of a program in which the race detector has reported a race.
+const RaceExit = 66
 
 // ErrReported is an error that the child has already printed.
 var ErrReported = errors.New("reported by the child process")
@@ -79,7 +79,7 @@ func (inv *Invocation) runChild(ctx context.Context, exe string, designs []build
 		return exit.EnvironmentError(fmt.Errorf("the xbench built for this command failed: %w; check the memory limit, and that TMPDIR permits executables", err))
 	case unstarted != nil:
 		return exit.UsageError(errors.New("the program ended before main: fix the initialization of the packages in -with"))
-	case code == raceExit:
+	case code == RaceExit:
 		return exit.WithCode(exit.Failed, errors.New("the race detector found a data race (report above)"))
 	case unfinished != nil:
 		return exit.WithCode(exit.Failed, fmt.Errorf("a manager ended the process with exit code %d: let it panic or return an error instead of calling os.Exit or log.Fatal", code))

@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"io"
 
+	"xidlab/harness/evidence"
+	"xidlab/harness/result"
 	"xidlab/variants"
 )
 
@@ -24,7 +26,14 @@ type Invocation struct {
 	GateReported bool   // see gatecmd.WithdrawReports
 	Verdict      string // the last line of the output, which follows that of an error; or ""
 
-	Evidence map[string]any // by folder; package saved owns it, since this one must not import its type
+	Evidence map[string][]SavedFile // by folder; see package saved
+}
+
+// A SavedFile has the fields of a report.File, whose package needs the plot library.
+type SavedFile struct {
+	Path     string
+	Run      *result.Run
+	Evidence *evidence.File
 }
 
 // A Test is a Go test that runs a command on its own engine.

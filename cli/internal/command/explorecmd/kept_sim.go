@@ -28,9 +28,13 @@ func replayKept(ctx context.Context, inv *base.Invocation, dir string) error {
 		}
 		engine[0].Name = replayedVariant(file) // the package may have been renamed
 		r, err := search.Replay(ctx, file, "", engine)
-		if err != nil {
+		switch {
+		case err != nil:
 			return noVerdict(inv, fmt.Errorf("%w; if the file no longer suits the engine, delete it", err))
-		} else if r.Failure != "" && r.Failure != explore.ScheduleMismatch { // Replay has then searched the program
+		case r.Failure == explore.ScheduleMismatch:
+			inv.Note("the schedule in " + file + " no longer matches the code; " +
+				"a search of its program found no violation, but was not complete")
+		case r.Failure != "":
 			r.Replay = inv.Test.Rerun
 			_ = search.Shown(r).WriteText(inv.Out) // the test reports a failed write of its output
 			err = exit.WithCode(exit.Failed, fmt.Errorf("the violation in %s still occurs", file))

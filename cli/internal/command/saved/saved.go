@@ -14,12 +14,22 @@ import (
 
 // Evidence loads the current ones of the files that -save wrote beside a result file. It reads each folder once.
 // A file that cannot be read gets a note, and must not cost a run its output.
-func Evidence(inv *base.Invocation, beside string) []report.File {
+func Evidence(inv *base.Invocation, beside string) (files []report.File) {
 	dir := filepath.Dir(beside)
-	files, known := inv.Evidence[dir].([]report.File)
-	if known {
-		return files
+	if inv.Evidence == nil {
+		inv.Evidence = map[string][]base.SavedFile{}
 	}
+	if _, known := inv.Evidence[dir]; !known {
+		inv.Evidence[dir] = load(inv, dir)
+	}
+	for _, f := range inv.Evidence[dir] {
+		files = append(files, report.File(f))
+	}
+	return files
+}
+
+func load(inv *base.Invocation, dir string) (current []base.SavedFile) {
+	var files []report.File
 	stored, _ := result.List(dir) // whoever reads or writes a run there reports any error
 	for _, s := range slices.Backward(stored) {
 		if s.Kind == "" {
@@ -31,11 +41,10 @@ func Evidence(inv *base.Invocation, beside string) []report.File {
 			files = append(files, file)
 		}
 	}
-	if files = slices.Clip(report.Current(files)); inv.Evidence == nil {
-		inv.Evidence = map[string]any{}
+	for _, f := range report.Current(files) {
+		current = append(current, base.SavedFile(f))
 	}
-	inv.Evidence[dir] = files
-	return files
+	return current
 }
 
 // Judged returns r with the exclusions that the evidence beside its file demands. Every command that prints a choice
