@@ -164,4 +164,4 @@ func (l *LongReport) conclude(b *Subject, verdict Verdict, findings []finding) {
 const noTimeForLong = "no time for long ones"
 
 // errObstacle ends a long block after [LongSamples.Obstacle] was set.
-var errObstacle = errors.New("the base cannot run long samples")
+var errObstacle = errors.New("no more long samples can be taken")

@@ -7,12 +7,17 @@ import (
 )
 
 // longSampler runs a side for long. A failure counts against the working tree only if the base
-// survives the same count, because a benchmark may be written for a short -benchtime.
+// survives the same count, because a benchmark may be written for a short -benchtime. A timeout
+// does not replace a FAIL, because a side that is slower under load can exceed its estimate by far.
 func (e *Experiment) longSampler(ctx context.Context, b *Subject, side Side, layout uint64) sampler {
 	return func(n int) (measurement, error) {
 		s, err := e.injected(b, side, n, func(n int) (measurement, error) { return e.longSample(ctx, b, side, layout, n) })
 		onBase := err
-		if _, failed := errors.AsType[*failedError](err); failed && side == B {
+		if failure, failed := errors.AsType[*failedError](err); failed && side == B {
+			if failure.hung > 0 && e.Rule.final(b, e.AllocTolerance).Verdict == Fail {
+				b.Long.Obstacle = "a long one fails in the working tree (" + failure.why + ")"
+				return s, errObstacle
+			}
 			_, onBase = e.longSample(ctx, b, A, layout, n)
 		}
 		if failure, ok := errors.AsType[*failedError](onBase); ok {

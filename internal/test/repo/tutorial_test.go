@@ -83,6 +83,9 @@ func (s shell) follow(line string) string {
 
 // shortenedForSessions is like shortened, for a design without plain calls.
 func shortenedForSessions(command string) string {
+	if strings.Contains(command, "xbench gate ") && !testsize.Long() {
+		return command + " -long 0 -disturbed -budget 1h" // load must not use up the budget or the timeout
+	}
 	return strings.NewReplacer("-program snapshot", "-program only-guard", "txn,retain", "ycsb-a/rows=1000").
 		Replace(shortened(command))
 }
