@@ -62,11 +62,11 @@ first_parent() {
 	done
 }
 
-# outruns BASE PARENT succeeds if BASE is a branch that shares a commit with the checkout which PARENT lacks.
+# outruns BASE PARENT succeeds if BASE follows a branch, and shares a commit with the checkout which PARENT lacks.
 outruns() {
-	local name shared
-	name=$(git rev-parse --verify --quiet --symbolic-full-name --end-of-options "$1")
-	[[ $1 != HEAD && $name =~ ^refs/(heads|remotes)/ ]] || return 1
+	local start=${1%%[~^]*} name shared
+	name=$(git rev-parse --verify --quiet --symbolic-full-name --end-of-options "$start")
+	[[ $start == FETCH_HEAD || $start != HEAD && $start != @ && $name =~ ^refs/(heads|remotes)/ ]] || return 1
 	for shared in $(git merge-base --all --end-of-options "$1" HEAD); do
 		includes "$2" "$shared" || return 0
 	done
@@ -109,6 +109,8 @@ choose_base() {
 	elif [[ $parent ]] && outruns "$base" "$parent"; then
 		annotate notice "The base $base now has commits of this pull request, so the gate compares with $parent."
 		base=$parent
+	elif [[ $parent ]] && includes "$base" "$GATE_PULL_HEAD" && ! includes "$base" HEAD; then
+		annotate warning "The base $base includes the pull request, so its change is not measured. Leave out the input base."
 	fi
 	includes "$base" HEAD || return 0
 	if [[ ${GITHUB_EVENT_NAME:-} == push ]] && exists "$event_base" && ! includes "$event_base" HEAD &&
