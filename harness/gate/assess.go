@@ -63,7 +63,7 @@ func (r Rule) assess(b *Subject, tolerance float64, final bool) Report {
 		out.Reason = fmt.Sprintf("%s slower, confirmed by all %d samples",
 			format.Percent(out.First.Slowdown), sliceCount*out.First.N)
 	}
-	corrected := a.removeOnce(&out, out.First, xs)
+	corrected := len(xs) > 0 && a.removeOnce(&out, out.First, out.Nanos[A]/long.Nanos[A], xs)
 	if b.Long.Length > 0 {
 		out.Long = LongReport{Tally: r.Tally(xs), Nanos: long.Nanos, Dropped: long.Dropped}
 	}

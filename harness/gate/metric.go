@@ -138,7 +138,7 @@ func (a assessment) metric(out *Report, unit Unit, short, long Metric) finding {
 	report := a.short(&Subject{First: first, Confirming: confirming})
 	report.Reason = map[Verdict]string{Fail: "worse: " + short.String(), Inconclusive: "undecided: " + short.String()}[report.Verdict]
 	xs := new(Report).clean(steady)
-	a.removeOnce(out, report.First, xs)
+	a.removeOnce(out, report.First, Unit{Better: unit.Better}.worsening(*long.A, *short.A), xs)
 	v := a.rule.vote(report, xs)
 	v.figures = longAndShort(long.String(), short.String())
 	return a.check(report, v)

@@ -20,9 +20,13 @@ func (b *Subject) paidOnce(short, long float64) float64 {
 
 // removeOnce removes such a cost from the x of long blocks, and reports whether there was one. It leaves a twofold
 // slowdown as it is, because the noise in so large a cost could hide a regression.
-func (a assessment) removeOnce(out *Report, short Tally, xs []float64) bool {
+//
+// The base's cost per operation is scale times as high in a short sample as in a long one. Slowdowns are shares of
+// those costs. If a growing set takes 100 ns in short samples and 400 ns in long ones, then +80 % and +20 % are the same
+// 80 ns, which every call pays.
+func (a assessment) removeOnce(out *Report, short Tally, scale float64, xs []float64) bool {
 	long := a.rule.Tally(xs).Slowdown
-	once := a.subject.paidOnce(short.Slowdown, long)
+	once := a.subject.paidOnce(short.Slowdown*scale, long)
 	if once <= 0 || long < a.rule.Threshold || long >= 1 {
 		return false
 	}

@@ -3,6 +3,7 @@ package gate
 import (
 	"fmt"
 	"math"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -57,8 +58,10 @@ func TestOneTimeCosts(t *testing.T) {
 		"periodic time":         {extra(every(200_000, 40e6)), false, `FAIL`},
 		"time paid twice":       {extra(every(600_000, 60e6)), false, `FAIL`},
 		"most of the time":      {extra(total(600e6, 0)), false, `FAIL`},
-		"metric":                {metric(total(200e6, 0)), true, `PASS`},
-		"metric, and 12 %":      {metric(total(200e6, 120)), true, `FAIL`},
+		"growing set": {func(side Side, n float64) Slice { return Slice{Nanoseconds: n/100 + 600*float64(side)} },
+			false, `FAIL`},
+		"metric":           {metric(total(200e6, 0)), true, `PASS`},
+		"metric, and 12 %": {metric(total(200e6, 120)), true, `FAIL`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg, s := modelled(1, 0, ample, c.model)
@@ -143,5 +146,61 @@ func TestRoundingHidesAtMostThreeBytes(t *testing.T) {
 				t.Fatalf("%v B/op, 4 more in each iteration and %v once count as %v", base, once, got)
 			}
 		}
+	}
+}
+
+// A mix is a base and what a change adds to it. All costs are in nanoseconds.
+type mix struct {
+	setUp, growth  float64 // of the base: once, and in each call for each earlier one
+	once, each     float64
+	period, repeat float64 // the first iteration of each period pays repeat
+}
+
+func (m mix) base(n float64) float64 { return m.setUp + n*(1000+m.growth*n) }
+
+// recurring leaves out the first period's payment, which no sample can tell from a one-time cost.
+func (m mix) recurring(n float64) float64 { return m.each*n + m.repeat*(math.Ceil(n/m.period)-1) }
+
+func (m mix) added(n float64) float64 { return m.once + m.repeat + m.recurring(n) }
+
+// A cost that recurs never passes, and one that is paid once never fails, whatever else a process pays.
+func TestMixedCosts(t *testing.T) {
+	rng, tested := rand.New(rand.NewPCG(1, 2)), map[Verdict]int{}
+	sometimes := func(most float64) float64 { return float64(rng.IntN(2)) * most * rng.Float64() }
+	for i := range 450 {
+		m := mix{setUp: sometimes(50e6), growth: sometimes(0.05), once: sometimes(400e6), each: sometimes(1500),
+			period: 1e3 * math.Pow(1e3, rng.Float64())}
+		m.repeat = sometimes(1000) * m.period
+		unit := []Direction{"", Lower, Higher}[i%3]
+		cfg, s := modelled(1, 0, ample, func(side Side, n float64) Slice {
+			each := (m.base(n) + float64(side)*m.added(n)) / n
+			switch unit {
+			case Lower:
+				return Slice{Nanoseconds: 1000, Metrics: plain(each) + " q"}
+			case Higher:
+				return Slice{Nanoseconds: 1000, Metrics: plain(1/each) + " q"}
+			}
+			return Slice{Nanoseconds: each}
+		})
+		b := s.Subjects[0]
+		if unit != "" {
+			b.Units = map[string]Unit{"q": {Better: unit}}
+		}
+		got, n := finish(t, cfg, s)[0], float64(b.Long.Iterations)
+		var want Verdict
+		switch {
+		case m.recurring(n) > 0.101*m.base(n):
+			want = Fail
+		case m.recurring(n) == 0 && m.added(n) < 0.99*m.base(n) && m.added(30_000) < m.base(30_000) && n >= 90_000:
+			want = Pass
+		default:
+			continue
+		}
+		if tested[want]++; got.Verdict != want {
+			t.Errorf("%+v in %q, with %v long iterations: %v; want %s", m, unit, n, got, want)
+		}
+	}
+	if tested[Pass] < 30 || tested[Fail] < 30 {
+		t.Errorf("too few cases: %v", tested)
 	}
 }
