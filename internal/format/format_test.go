@@ -16,6 +16,7 @@ func TestFormat(t *testing.T) {
 		{Digits(0), "0"}, {Digits(0.0004), "<0.001"}, {Digits(-0.5), "-0.500"}, {Digits(10), "10.0"}, {Digits(12345.6), "12346"},
 		{OrDash(0, 2), "-"}, {OrDash(0.01234, 2), "0.01"}, {OrDash(0.01234, 4), "0.0123"},
 		{Significant(0.1+0.2, 9), "0.3"},
+		{Abridge(" é\n\tbc ", 4), "é bc"}, {Abridge("é bc d", 4), "é bc …"}, {Abridge("é bcd", 4), "é …"}, {Abridge("abcde", 4), "…"},
 		{Group("-1234", ","), "-1234"}, {Group("-123456", ","), "-123,456"}, {Group("1234567", "’"), "1’234’567"},
 		{Compact(99_999), "99999"}, {Compact(1_240_000), "1.2M"},
 		{Percent(0.1234), "12.3 %"}, {RoundPercent(0.012), "1.2%"}, {RoundPercent(0.123), "12%"},

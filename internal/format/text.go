@@ -23,6 +23,17 @@ func Wrap(text string, fits func(i int, line string) bool) (lines []string) {
 	return lines
 }
 
+// Abridge folds white space, and leaves out the words that end after the first n characters. It never cuts a word,
+// because a CI system masks a secret only if it is whole.
+func Abridge(text string, n int) string {
+	text = strings.Join(strings.Fields(text), " ")
+	if Width(text) <= n {
+		return text
+	}
+	start := string([]rune(text)[:n+1])
+	return start[:strings.LastIndex(start, " ")+1] + "…"
+}
+
 // Paragraph wraps text at 100 columns. The first line starts with label and the
 // others with indent spaces.
 func Paragraph(label string, indent int, text string) string {

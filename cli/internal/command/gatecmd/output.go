@@ -100,7 +100,7 @@ func WithdrawReports(args []string, cause string) error {
 	}
 	junit, _ := flagValue(args, "junit")
 	err := errors.Join(removeJUnit(junit), removeSections(summary, earlierSummary))
-	cause = fmt.Sprintf("%.4000s", format.MarkdownText(cause))
+	cause = format.MarkdownText(format.Abridge(cause, 4000))
 	if setup, _ := flagValue(args, "setup"); setup != "" { // its output may have a secret, as a benchmark's may
 		cause = "<samp>" + cause + "</samp>"
 	}

@@ -51,3 +51,13 @@ func TestGateSteadyStateFlags(t *testing.T) {
 		t.Errorf("%+v", o)
 	}
 }
+
+func TestLongCauseKeepsWordsWhole(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := WithdrawReports([]string{"-summary=gate.md"}, strings.Repeat("secret ", 1000)); err != nil {
+		t.Fatal(err)
+	}
+	if text := testfile.Read(t, "gate.md"); !strings.HasSuffix(text, " secret …\n\n") || len(text) > 4100 {
+		t.Errorf("the summary has %d bytes, and ends with %q", len(text), text[len(text)-20:])
+	}
+}

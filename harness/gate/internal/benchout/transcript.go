@@ -8,6 +8,8 @@ import (
 	"io"
 	"regexp"
 	"strings"
+
+	"xidlab/internal/format"
 )
 
 // A lineWriter passes each line to a function. It keeps only the end of a long line:
@@ -15,6 +17,7 @@ import (
 type lineWriter struct {
 	each    func(line string)
 	partial []byte
+	cut     bool // partial may start inside a word, which could be a secret
 }
 
 const longestLine = 64 << 10
@@ -22,7 +25,9 @@ const longestLine = 64 << 10
 func (w *lineWriter) Write(p []byte) (int, error) {
 	for part := range bytes.Lines(p) {
 		w.partial = append(w.partial, part...)
-		w.partial = w.partial[max(len(w.partial)-longestLine, 0):]
+		if excess := len(w.partial) - longestLine; excess > 0 {
+			w.partial, w.cut = w.partial[excess:], true
+		}
 		if part[len(part)-1] == '\n' {
 			w.flush()
 		}
@@ -31,8 +36,12 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 }
 
 func (w *lineWriter) flush() {
-	w.each(strings.TrimRight(string(w.partial), "\r\n"))
-	w.partial = w.partial[:0]
+	line := strings.TrimRight(string(w.partial), "\r\n")
+	if w.cut {
+		line = "…" + strings.TrimLeftFunc(line, func(r rune) bool { return r > ' ' })
+	}
+	w.each(line)
+	w.partial, w.cut = w.partial[:0], false
 }
 
 // A Transcript is the part of a test binary's output that the gate needs. Its size does
@@ -154,11 +163,10 @@ func (t *Transcript) Cause(code int, status string) string {
 	return status
 }
 
-// shorten folds white space and cuts a text to the length of a message.
+// shorten cuts a text to the length of a message. It may be longer if a long word, such as JSON, would be lost.
 func shorten(text string) string {
-	runes := []rune(strings.Join(strings.Fields(text), " "))
-	if len(runes) > longestMessage {
-		return string(runes[:longestMessage]) + "…"
+	if short := format.Abridge(text, longestMessage); format.Width(short) > longestMessage/2 {
+		return short
 	}
-	return string(runes)
+	return format.Abridge(text, 10*longestMessage)
 }

@@ -60,3 +60,38 @@ func TestUnitLines(t *testing.T) {
 		t.Errorf("got %v, want %v", out.Units, want)
 	}
 }
+
+// GitHub masks only a whole secret, so no limit may fall inside a word.
+func TestSecretsAreWholeOrAbsent(t *testing.T) {
+	const secret = "ZZZZZZZZ"
+	for _, limit := range []int{longestMessage, 10 * longestMessage, longestLine} {
+		for _, filler := range []string{"x ", "é"} {
+			for n := limit - 2*len(secret); n <= limit; n += 3 {
+				padding := string([]rune(strings.Repeat(filler, n))[:n])
+				if limit == longestLine {
+					padding = padding[:n]
+				}
+				for _, line := range []string{padding + secret, secret + " " + padding, "    x.go:1: " + padding + secret} {
+					var out Transcript
+					stdout, _, _ := out.Writers()
+					if _, err := io.WriteString(stdout, line+"\n"); err != nil {
+						t.Fatal(err)
+					}
+					if got := out.Cause(1, "exit"); strings.Contains(strings.ReplaceAll(got, secret, ""), "Z") {
+						t.Fatalf("with %d characters of %q, the cause is %s", n, filler, got)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestLengthOfMessages(t *testing.T) {
+	words, json := strings.Repeat("word ", longestMessage), "error: "+strings.Repeat("{}", longestMessage)
+	if short := shorten(words); len(short) > longestMessage+len("…") || shorten(json) != json {
+		t.Errorf("the messages are\n%s\n%s", short, shorten(json))
+	}
+	if got := transcribe(t, strings.Repeat("x", 2*longestLine)+"\nno table\n", "").Cause(1, "exit"); got != "exit: no table" {
+		t.Errorf("after a long line, the cause is %q", got)
+	}
+}
