@@ -127,6 +127,6 @@ func (e *Experiment) Config() *Config {
 
 		longSlice: e.measureLong, calibrateLong: e.calibrateLong, tolerance: e.AllocTolerance, accepted: e.Accept,
 		calibrate: func(ctx context.Context, b *Subject) error { return e.calibrate(ctx, b, 0) }, looked: e.looked,
-		relink: e.Base != "" && e.Layouts > 1 && e.sides.Trees[B].LayoutMatters(), amend: e.withDependence,
+		relink: e.Layouts > 1 && e.sides.Trees[B].LayoutMatters(), amend: e.withDependence,
 	}
 }

@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"errors"
-	"slices"
 	"time"
 )
 
@@ -215,19 +214,4 @@ func (cfg *Config) block(ctx context.Context, b *Subject, phase phase) error {
 	}
 	*blocks = append(*blocks, block)
 	return nil
-}
-
-// layout returns the link order of the next block of a phase. Linking is slow, so the given orders
-// take turns. But blocks that share an order are not independent if it decides the alignment of
-// functions. With relink, a benchmark that has looked slower therefore gets a new order for each
-// further block.
-func (cfg *Config) layout(given []uint64, blocks []Block) uint64 {
-	i := len(blocks)
-	if cfg.relink && i >= len(given) {
-		t := cfg.Rule.Tally(new(Report).clean(blocks))
-		if t.Slowdown >= cfg.Rule.Threshold || !slices.Contains(given, blocks[i-1].Layout) {
-			return given[0] + 1 + uint64(t.N) // the order of a dropped block is used again
-		}
-	}
-	return given[i%len(given)]
 }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -45,7 +44,7 @@ func (s *Sides) Build(ctx context.Context, layouts []uint64, keepGoing bool, wan
 		for i, p := range s.Pairs {
 			for side, pkg := range p.Sides {
 				j := job{side, &s.Pairs[i], layout}
-				if pkg.builds() && (side == Work || s.Checkout != nil) && wanted(p.Path) && !s.built[file(j, side)] {
+				if pkg.builds() && wanted(p.Path) && !s.built[file(j, side)] {
 					jobs = append(jobs, j)
 				}
 			}
@@ -56,7 +55,11 @@ func (s *Sides) Build(ctx context.Context, layouts []uint64, keepGoing bool, wan
 	builds.SetLimit(min(runtime.NumCPU(), runtime.GOMAXPROCS(0))) // the latter follows a CPU quota
 	for i, j := range jobs {
 		builds.Go(func() error {
-			errs[i] = s.Trees[j.side].build(ctx, j.pair.Sides[j.side], j.layout, file(j, j.side))
+			seed := j.layout
+			if j.side == Base && s.Checkout == nil { // a change moves functions, so the sides of a self-test differ too
+				seed += 1 << 32
+			}
+			errs[i] = s.Trees[j.side].build(ctx, j.pair.Sides[j.side], seed, file(j, j.side))
 			return ctx.Err()
 		})
 	}
@@ -70,24 +73,8 @@ func (s *Sides) Build(ctx context.Context, layouts []uint64, keepGoing bool, wan
 		}
 		j.pair.Sides[j.side].Broken = errs[i]
 		s.built[file(j, j.side)] = true
-		if errs[i] == nil && s.Checkout == nil { // the base of a self-test has the same bytes, in a file of its own
-			if err := copyBinary(file(j, Work), file(j, Base)); err != nil {
-				return &host.Error{Err: err}
-			}
-		}
 	}
 	return nil
-}
-
-func copyBinary(from, to string) error {
-	data, err := os.ReadFile(from)
-	if err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
-		return err
-	}
-	return os.WriteFile(to, data, 0o777)
 }
 
 // build builds the test binary of the package. It leaves out debugging data and, unless the package
@@ -146,6 +133,9 @@ func (s *Sides) Hash(h io.Writer, layout uint64) error {
 		for side, pkg := range p.Sides {
 			if !pkg.builds() {
 				continue
+			}
+			if s.Checkout == nil { // the base follows from it, and recorded self-tests have this checksum
+				side = Work
 			}
 			if err := hashInputs(h, s.Binary(side, p.Path, layout), pkg); err != nil {
 				return err

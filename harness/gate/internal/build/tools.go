@@ -58,6 +58,17 @@ func (t *Tree) adoptTools(before map[string]time.Time) error {
 	return nil
 }
 
+func copyBinary(from, to string) error {
+	data, err := os.ReadFile(from)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
+		return err
+	}
+	return os.WriteFile(to, data, 0o777)
+}
+
 // Wrapper returns the command of -exec in GOFLAGS, through which go test runs a test binary. It looks
 // the program up on the side's PATH.
 func (t *Tree) Wrapper() []string {

@@ -89,8 +89,8 @@ func (t *Tree) probeLinker(ctx context.Context) error {
 // lines then does not depend on the other functions.
 const alignFunctions = "-funcalign=64"
 
-// LayoutMatters reports whether the link order changes the alignment of functions.
-func (t *Tree) LayoutMatters() bool { return !t.aligned && !t.fixedLayout }
+// LayoutMatters reports whether the linker can shuffle functions. Their order matters even if they are aligned.
+func (t *Tree) LayoutMatters() bool { return !t.fixedLayout }
 
 // baseWorkspace returns GOWORK of the base, if that of the working tree is
 // workspace. Go would look for one in all parents of the base, which has those that
