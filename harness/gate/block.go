@@ -30,6 +30,9 @@ type Slice struct {
 	Disturbed   string  `json:"disturbed,omitempty"` // the external load that affected it, or ""; see [Disturbance]
 	// Metrics are the other values of the result line, separated by tabs, such as "2 queries/op".
 	Metrics string `json:"metrics,omitempty"`
+	// TookTurns is set if external load left too few CPUs for the benchmark's threads, and the sample counts anyway.
+	// It can then contribute to a FAIL, but not to a PASS.
+	TookTurns bool `json:"took_turns,omitempty"`
 }
 
 // Unknown marks a value that was not reported.

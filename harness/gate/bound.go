@@ -53,7 +53,8 @@ func (e *Experiment) noteRuledOut(s *State, reports []Report) {
 		if len(xs) < leastBlocks {
 			xs = look
 		}
-		if bound := upperBound(xs); math.IsInf(bound, 1) || r.Reason == noTime || r.Long.TimeDiffers || e.candidate(r.Benchmark).look.dependent() {
+		if bound := upperBound(xs); math.IsInf(bound, 1) || r.Reason == noTime || r.Long.TimeDiffers ||
+			r.turns || e.candidate(r.Benchmark).look.dependent() {
 			unknown = append(unknown, r.Benchmark.String())
 		} else {
 			note := fmt.Sprintf("not over %.0f %% slower", bound)

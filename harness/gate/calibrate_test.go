@@ -110,8 +110,8 @@ func TestOwnWaits(t *testing.T) {
 		}
 	}
 	before := counters{cpus: 2}
-	after := counters{at: before.at.Add(50 * ms), cpus: 2, idle: 20 * ms, steal: 10 * ms, gate: 5 * ms}
-	if steal, l := after.since(before, 60*ms); steal != 10*ms || l != (load{100 * ms, 15 * ms, 2}) {
+	after := counters{cpus: 2, idle: 20 * ms, steal: 10 * ms, gate: 5 * ms}
+	if steal, l := after.since(before, 50*ms, 60*ms); steal != 10*ms || l != (load{100 * ms, 15 * ms, 2}) {
 		t.Errorf("steal %v, %+v", steal, l)
 	}
 }

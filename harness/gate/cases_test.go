@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -121,11 +122,11 @@ func TestOrdinaryBenchmarks(t *testing.T) {
 		"Skips":              "skipped: no GPU$",
 		"Renamed/false":      "ERROR: .*-allow-removed",
 		"Renamed/true":       "new",
-		"Broken/panics":      "ERROR: the working tree: panic: no route",
-		"Broken/base":        "ERROR: the base .*bad checksum",
+		"Broken/panics":      "ERROR: the working tree: panic: no route$",
+		"Broken/base":        "ERROR: the base .*bad checksum; -skip",
 		"Broken/hangs":       "ERROR: the working tree: it did not end within 10s.*-timeout",
-		"Broken/exits":       "ERROR: .*exit status 0",
-		"Broken/late":        "ERROR: the working tree: panic: second iteration",
+		"Broken/exits":       "ERROR: .*exit status 0.*; -skip",
+		"Broken/late":        "ERROR: the working tree: panic: second iteration$",
 		"Broken/sound":       "PASS",
 		"Procs/procs=1":      "PASS",
 		"Procs/procs=2-2":    "PASS",
@@ -249,4 +250,33 @@ func TestAllBenchmarksRenamed(t *testing.T) {
 	o := casesOptions(t, "Renamed")
 	o.AllowNew, o.AllowRemoved = true, true
 	wantOutcomes(t, judge(t, o), Inconclusive, map[string]string{"Renamed/false": "removed", "Renamed/true": "new"})
+}
+
+func TestRemedyReplacesSkip(t *testing.T) {
+	testsize.Compiles(t)
+	o := casesOptions(t, "Broken/(panics|base|exits|late)")
+	o.Remedy = "mend it"
+	wantOutcomes(t, runGate(t, o), Error, map[string]string{
+		"Broken/panics": "ERROR: the working tree: panic: no route; mend it$",
+		"Broken/base":   "ERROR: the base .*bad checksum; mend it",
+		"Broken/exits":  `ERROR: .*; mend it \(both sides`,
+		"Broken/late":   "ERROR: the working tree: panic: second iteration; mend it$",
+	})
+}
+
+// A long sample that times out leaves a FAIL as it is, but is an ERROR after a PASS.
+func TestLongSampleTimesOut(t *testing.T) {
+	testsize.Compiles(t)
+	e := mustOpen(t, casesOptions(t, "Healthy"))
+	t.Setenv("CASES_MAIN", "hangs")
+	for nanos, want := range map[float64]string{1: "^ERROR: .*did not end", 3: "^FAIL: .*short samples only: .*did not end"} {
+		base, work := Slice{Nanoseconds: 1}, Slice{Nanoseconds: nanos}
+		b := &Subject{Benchmark: e.Benchmarks[0], Long: LongSamples{Length: 1, Iterations: 1},
+			First: slices.Repeat([]Block{{Slices: []Slice{base, work, work, base}}}, leastBlocks)}
+		if err := e.Config().block(t.Context(), b, longPhase); err != nil {
+			t.Fatal(err)
+		}
+		r := e.report(b)
+		matches(t, string(r.Verdict)+": "+r.words(), want)
+	}
 }

@@ -4,7 +4,6 @@ import "time"
 
 // counters are the kernel's totals for some CPUs at one moment. The zero value is unknown.
 type counters struct {
-	at          time.Time
 	cpus        int
 	idle, steal time.Duration
 	gate        time.Duration // CPU time of this process, which reads the benchmark's output
@@ -25,13 +24,13 @@ func (l load) crowds(needed int) bool {
 // free returns how many CPUs external load left.
 func (l load) free() float64 { return float64(l.cpus) * (1 - float64(l.external)/float64(l.available)) }
 
-// since returns what happened beside a benchmark process that used own CPU time.
-func (c counters) since(before counters, own time.Duration) (steal time.Duration, l load) {
+// since returns what happened beside a benchmark process that took wall and used own CPU time.
+func (c counters) since(before counters, wall, own time.Duration) (steal time.Duration, l load) {
 	if c.cpus == 0 || before.cpus == 0 {
 		return Unknown, load{}
 	}
 	l.cpus = c.cpus
-	l.available = c.at.Sub(before.at) * time.Duration(c.cpus)
+	l.available = wall * time.Duration(c.cpus)
 	l.external = l.available - (c.idle - before.idle) - (c.gate - before.gate) - own
 	return max(c.steal-before.steal, 0), l // steal may step backwards after a migration of the guest
 }

@@ -51,6 +51,8 @@ func (e *Experiment) measureLong(ctx context.Context, b *Subject, side Side, lay
 	}
 	if !e.Disturbed && !b.Gross {
 		s.Disturbed = b.longDisturbance(s.footprint)
+	} else if e.parallel(b.Benchmark) && s.load.crowds(b.CPUs) { // such a sample must not overturn a FAIL
+		s.Disturbed = crowded
 	}
 	return s.Slice, nil
 }

@@ -23,6 +23,7 @@ type candidate struct {
 	exposure    exposure
 	look        look
 	waits       waitLog
+	recent      load // of its samples, with less weight for each older one
 	repaired    bool // it fails on the base alone, and counts as new
 }
 
@@ -165,17 +166,19 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p build.Pair, with
 			r := e.runner(side, Benchmark{Package: p.Path, CPUs: t.CPUs}, e.First[0])
 			q := query{bench: t.Bench, skip: e.Skip, functions: functions, without: without, units: e.facts(p.Path).units}
 			sides[side], err = r.list(ctx, q, e.budget)
-			for i, x := range sides[side] {
-				if x.status == fails {
-					sides[side][i].reason = e.sides.Trees[side].Name + ": " + x.reason + skipHint
-				}
-			}
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
 	g := &group{target: t, pkg: p, candidates: match(Benchmark{Package: p.Path, CPUs: t.CPUs}, sides)}
+	for _, c := range g.candidates {
+		for side, x := range c.sides {
+			if x.status == fails && p.Sides[side].Broken == nil {
+				c.sides[side].reason = e.sides.Trees[side].Name + ": " + x.reason + e.remedy(c.sides[A].status == fails)
+			}
+		}
+	}
 	g.listTook = e.Now().Sub(began)
 	e.excuse(g)
 	e.groups = append(e.groups, g)

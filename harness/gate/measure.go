@@ -47,9 +47,20 @@ func (e *Experiment) blame(b *Subject, err error) error {
 	}
 	side := e.sides.Trees[at.side].Name
 	if failure, ok := errors.AsType[*failedError](err); ok && e.KeepGoing {
-		b.Error = side + ": " + failure.why + skipHint
+		b.Error = side + ": " + failure.why + e.remedy(at.side == A)
 	}
 	return fmt.Errorf("%s: %v: %w", side, b.Benchmark, at.error)
+}
+
+// remedy returns the advice that follows a benchmark's failure. Skipping is none if the change causes the failure.
+func (e *Experiment) remedy(onBase bool) string {
+	switch {
+	case e.Remedy != "":
+		return "; " + e.Remedy
+	case onBase:
+		return skipHint
+	}
+	return ""
 }
 
 // measure does a slice; it is a [Config.Slice].
@@ -62,6 +73,7 @@ func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout 
 		return Slice{}, e.blame(b, sideError{side, err})
 	}
 	s.Disturbed = e.disturbance(b, s.footprint)
+	s.TookTurns = e.tookTurns(b.Benchmark, s.load) && s.Disturbed == ""
 	return s.Slice, nil
 }
 

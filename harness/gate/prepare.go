@@ -46,6 +46,8 @@ type Options struct {
 	KeepGoing bool
 	// Skip leaves benchmarks out, as go test -skip does.
 	Skip string
+	// Remedy, if set, is the advice for a benchmark that fails to run. It replaces the advice to skip it.
+	Remedy string
 	// AllocTolerance is the fraction by which B/op and allocs/op may grow.
 	AllocTolerance float64
 	// ContentionCPUs is the number of CPUs for an additional measurement of the benchmarks that run
@@ -61,7 +63,7 @@ type Options struct {
 	Tags  string // build tags of both sides, as for go test -tags
 	Setup string // a shell command that runs in Dir on each side before it is built
 
-	// Disturbed keeps the blocks that were affected by external load, instead of dropping them.
+	// Disturbed keeps the blocks that were affected by external load, instead of dropping them. See [Slice.TookTurns].
 	Disturbed bool
 
 	CPUs    []int // CPUs to pin to, best first; empty: unpinned

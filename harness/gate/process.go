@@ -86,7 +86,8 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 		return used, &EnvironmentError{Err: err}
 	}
 	used.wall = r.now().Sub(began)
-	used.Steal, used.load = readCounters(r.cpus).since(before, cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
+	own := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+	used.Steal, used.load = readCounters(r.cpus).since(before, used.wall, own)
 	flush()
 	switch {
 	case ctx.Err() != nil:

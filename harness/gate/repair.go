@@ -43,7 +43,7 @@ func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure str
 		return "; if the change repairs it, add -allow-new", nil
 	}
 	c.repaired = true
-	e.note(fmt.Sprintf("%s counts as new, because the change repairs it (%s)", function(c.Bench), strings.TrimSuffix(failure, skipHint)))
+	e.note(fmt.Sprintf("%s counts as new, because the change repairs it (%s)", function(c.Bench), strings.TrimSuffix(failure, e.remedy(true))))
 	return "", nil
 }
 

@@ -82,7 +82,7 @@ func readCounters(cpus []int) counters {
 	if err := unix.Getrusage(unix.RUSAGE_SELF, &self); err != nil {
 		return counters{}
 	}
-	c := counters{at: time.Now(), gate: time.Duration(self.Utime.Nano() + self.Stime.Nano())}
+	c := counters{gate: time.Duration(self.Utime.Nano() + self.Stime.Nano())}
 	for id, cpu := range s.CPU {
 		if len(cpus) == 0 || slices.Contains(cpus, int(id)) {
 			c.cpus++

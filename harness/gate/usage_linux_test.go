@@ -5,11 +5,13 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 
 	"xidlab/harness/gate/internal/host"
 	"xidlab/harness/pin"
+	"xidlab/internal/test/testsize"
 )
 
 // TestStart: a process has the CPUs that it is given, and we keep ours.
@@ -78,5 +80,26 @@ func TestAwaitEndsChildren(t *testing.T) {
 	await(cmd.Process.Pid)
 	if err := cmd.Wait(); err != nil || out.Len() > 0 {
 		t.Errorf("%v, %s", err, &out)
+	}
+}
+
+// With Disturbed, only a benchmark whose threads need both CPUs loses its PASS.
+func TestBusyMachine(t *testing.T) {
+	testsize.Compiles(t)
+	o := casesOptions(t, "Mutex|Healthy")
+	t.Setenv("CASES_MAIN", "busy")
+	o.Targets[0].CPUs, o.ContentionCPUs, o.Timeout, o.Rule.Blocks = 2, 1, time.Hour, leastBlocks
+	r := runGate(t, o)
+	wantOutcomes(t, r, Inconclusive, map[string]string{"Healthy-2": "PASS: $", "Mutex-2": "INCONCLUSIVE: .*take turns"})
+	matches(t, reportText(t, r.WriteTable),
+		"^INCONCLUSIVE: a regression of Mutex-2 is not ruled out: contention was not measured",
+		"no slowdown is ruled out for Mutex-2")
+
+	e := mustOpen(t, o)
+	for _, b := range e.Benchmarks {
+		s, err := e.measureLong(t.Context(), &Subject{Benchmark: b, Long: LongSamples{Iterations: 2}}, B, e.First[0])
+		if err != nil || (s.Disturbed != "") != (b.Bench == "BenchmarkMutex") {
+			t.Errorf("a long sample of %v is %+v, %v", b, s, err)
+		}
 	}
 }

@@ -44,6 +44,7 @@ type Report struct {
 	causes []string  // Reason without its figures, so that benchmarks can share a remark; nil if Reason serves as it is
 	minor  []string  // the Notes that only the full table has
 	glance float64   // the slowdown in the first look, if that is clear and there is no block
+	turns  bool      // it is undecided, and its threads took turns in most blocks
 	long   []float64 // the x of the long blocks, without a cost that is paid once
 }
 
@@ -55,7 +56,9 @@ func (r Rule) Report(b *Subject) Report { return r.assess(b, 0, false) }
 func (r Rule) short(b *Subject) Report {
 	out := Report{Benchmark: b.Benchmark}
 	out.First = r.Tally(out.clean(b.First))
-	out.Verdict = r.Judge(out.First)
+	if out.Verdict = r.Judge(out.First); out.Verdict == Pass {
+		out.Verdict = r.contendedPass(b.First)
+	}
 	if len(b.First) >= r.Blocks*(1+mostDropped) && out.Verdict == Undecided {
 		out.Verdict = Inconclusive
 	}
@@ -110,11 +113,16 @@ func (r Rule) shortFinal(b *Subject) Report {
 // the block. If it nearly always was B, what B does is what disturbs it.
 func (r Rule) undecided(out *Report, b *Subject, state, cause string) {
 	out.Reason, out.causes = fmt.Sprintf("%s after %d blocks of 4 samples", state, out.First.N), []string{cause}
+	if out.turns = 2*len(contended(b.First)) < out.First.N; out.turns {
+		out.Reason, out.causes[0] = out.Reason+"; "+tookTurns, tookTurns
+	}
 	if 2*out.Dropped <= len(b.First) {
 		return
 	}
 	out.Reason += fmt.Sprintf(", %d affected by external load (%s)", out.Dropped, out.Why)
-	out.causes[0] = "external load affected most samples: use a quieter machine, or add -disturbed"
+	if out.causes[0] = "external load affected most samples: use a quieter machine"; b.CPUs <= 1 {
+		out.causes[0] += ", or add -disturbed"
+	}
 	if Evidence(out.DroppedB, out.Dropped) >= r.FailAt() {
 		const advice = "while the working tree ran: check whether the benchmark itself causes the load"
 		out.Reason += fmt.Sprintf(", %d of them %s", out.DroppedB, advice)

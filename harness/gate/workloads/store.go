@@ -38,11 +38,9 @@ func onStore(b *testing.B, l *oltp.Load, v Variant) {
 	}
 	done.Wait()
 	b.StopTimer()
-	if _, err := load.Finish(); err != nil {
-		b.Fatal(err)
-	}
+	finish(b, load)
 	if stuck.Load() {
-		b.Fatal("no transaction commits any more: run xbench check on the manager")
+		b.Fatal("no transaction commits any more")
 	}
 }
 

@@ -1,6 +1,8 @@
 package workloads
 
 import (
+	"errors"
+	"fmt"
 	"testing"
 
 	"xidlab/harness/workload"
@@ -22,5 +24,23 @@ func TestCommitCountsAndGivesUp(t *testing.T) {
 		if got := commit(&limited{left: c.possible}, c.wanted); got != c.owed {
 			t.Errorf("%+v: got %d", c, got)
 		}
+	}
+}
+
+type lostRow struct{ workload.Run }
+
+func (lostRow) Finish() ([]workload.Metric, error) { return nil, errors.New("a row is lost") }
+
+type fatalLog struct {
+	testing.TB
+	text string
+}
+
+func (l *fatalLog) Fatal(args ...any) { l.text = fmt.Sprintln(args...) }
+
+func TestFinishNamesTheContract(t *testing.T) {
+	var log fatalLog
+	if finish(&log, lostRow{}); log.text != "the manager broke the contract: a row is lost\n" {
+		t.Errorf("got %q", log.text)
 	}
 }

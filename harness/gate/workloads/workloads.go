@@ -129,8 +129,13 @@ func run(b *testing.B, l workload.Load, v Variant) {
 	} else {
 		together(b, load, threads)
 	}
+	finish(b, load)
+}
+
+// finish ends a run, which then checks the manager's results.
+func finish(b testing.TB, load workload.Run) {
 	if _, err := load.Finish(); err != nil {
-		b.Fatal(err)
+		b.Fatal("the manager broke the contract:", err)
 	}
 }
 

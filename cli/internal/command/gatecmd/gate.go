@@ -152,6 +152,9 @@ func (f *gateFlags) options(ctx context.Context, inv *base.Invocation, fs *flag.
 	if f.pkg == "" && f.workload == "" && !f.brief() {
 		o.Optional = f.optional
 	}
+	if f.pkg == "" {
+		o.Remedy = "run xbench check" + f.with.Suffix()
+	}
 	if len(f.with) == 0 && f.pkg == "" {
 		o.Uncalled, o.ReadsNoFiles = otherDesigns, true
 	}

@@ -187,3 +187,12 @@ func TestGateAnnotatesJSON(t *testing.T) {
 		t.Errorf("%v\n%s%s", err, out.String(), log.String())
 	}
 }
+
+// A workload fails only if the manager does, so skipping it is no remedy.
+func TestGateRemedy(t *testing.T) {
+	for args, want := range map[string]string{"-base HEAD": "run xbench check", "-base HEAD -pkg .": ""} {
+		if _, o, _, err := parseGate(t, commandtest.Invocation(nil, nil), args); err != nil || o.Remedy != want {
+			t.Errorf("%s: %+v, %v", args, o, err)
+		}
+	}
+}

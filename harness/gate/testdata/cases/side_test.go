@@ -4,6 +4,7 @@ package cases
 import (
 	"os"
 	"testing"
+	"time"
 )
 
 // changed is true in the working tree, which has a data file that the base lacks.
@@ -40,6 +41,14 @@ func TestMain(m *testing.M) {
 	switch os.Getenv("CASES_MAIN") {
 	case "slow":
 		tick(3)
+	case "busy": // the gate counts this time as that of other programs
+		changed = false
+		tick(1000)
+	case "hangs":
+		for changed {
+			tick(1)
+			time.Sleep(time.Millisecond)
+		}
 	case "fails":
 		println("no database")
 		os.Exit(1)
