@@ -169,8 +169,10 @@ func TestFirstLine(t *testing.T) {
 			Profile: collector, MemoryProfile: grew("m.H", "", "h.go"), Changed: []string{"m.A"}}),
 		slow + ", and reaches changed code in m.A, m.B and 1 more": fails(Report{
 			Profile: collector, Changed: []string{"m.A", "m.B", "m.C"}}),
-		slow + ", in runtime.gc":              fails(Report{Profile: collector}),
-		slow:                                  fails(Report{Exact: more, Interval: &[2]float64{1.01, 2}}),
+		slow + ", in runtime.gc":                  fails(Report{Profile: collector}),
+		slow + " and allocates more (1 → 2 B/op)": fails(Report{Exact: more, Interval: &[2]float64{1.01, 2}}),
+		slow + ", allocates more (1 → 2 B/op) and is worse (1 → 2 q)": fails(Report{Exact: more,
+			Interval: &[2]float64{1.01, 2}, Metrics: []Metric{{"q", new(1.0), new(2.0), Lower, Fail}}}),
 		"FAIL: X allocates more (1 → 2 B/op)": fails(Report{Exact: more, Interval: &[2]float64{0.5, 2}}),
 		"FAIL: X is worse (1 → 2 q)": fails(Report{
 			Metrics: []Metric{{"q", new(1.0), new(2.0), Lower, Fail}}}),
@@ -182,8 +184,16 @@ func TestFirstLine(t *testing.T) {
 				{Benchmark: x, Accepted: true, First: Tally{N: 7, Slowdown: 0.5}, Nanos: [2]float64{2, 9}}}},
 		"INCONCLUSIVE: benchmarks were removed, and none was compared": {Verdict: Inconclusive, Removed: []Benchmark{x}},
 		"ERROR: every benchmark is skipped at run time":                {Verdict: Error},
-		"ERROR: X could not be compared: " + strings.Repeat("é", longestCause) + "…": {Verdict: Error,
-			Benchmarks: []Report{{Benchmark: x, Verdict: Error, Reason: strings.Repeat("é", longestCause+1)}}},
+		"ERROR: X could not be compared: " + strings.Repeat("é", longestCause-5) + " …": {Verdict: Error,
+			Benchmarks: []Report{{Benchmark: x, Verdict: Error, Reason: strings.Repeat("é", longestCause-5) + " secret"}}},
+		"INCONCLUSIVE: a regression of X is not ruled out: no time; 1 more with this verdict; " +
+			"external load affected most samples of Y": {Verdict: Inconclusive, Benchmarks: []Report{
+			{Benchmark: x, Reason: "no time"}, {Benchmark: y, Dropped: 1}}},
+		"INCONCLUSIVE: a regression of X is not ruled out: load": {Verdict: Inconclusive,
+			Benchmarks: []Report{{Benchmark: x, Reason: "load", Dropped: 1}}},
+		"INCONCLUSIVE: a regression is not ruled out: X measured +0.0 % (2.00 → 2.00 ns); " +
+			"external load affected most samples of X": {Verdict: Inconclusive, Benchmarks: []Report{
+			{Benchmark: x, Dropped: 2, First: Tally{N: 1}, Nanos: [2]float64{2, 2}, Interval: &[2]float64{-1, 1}}}},
 		"INCONCLUSIVE: no benchmark was measured in full; X got only a first look": {
 			Verdict: Inconclusive, Unmeasured: []Benchmark{x}},
 		"PASS: the code of 1 benchmark is unchanged; Y got only a first look": {Verdict: Pass,

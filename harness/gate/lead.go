@@ -15,6 +15,9 @@ func (r *Result) lead(all []outcome) string {
 		by[o.Verdict] = append(by[o.Verdict], o)
 	}
 	var parts []string
+	loaded := slices.DeleteFunc(slices.Clone(by[Inconclusive]), func(o outcome) bool {
+		return !o.turns && o.Dropped <= o.First.N+o.Confirmed.N
+	})
 	switch worst := by[r.Verdict]; {
 	case r.Verdict == Pass:
 		parts = r.passed(worst)
@@ -29,14 +32,19 @@ func (r *Result) lead(all []outcome) string {
 			worst[0].label, percentOrFactor(worst[0].glance))}
 	case r.Verdict == Error:
 		parts = []string{worst[0].label + " could not be compared: " + worst[0].briefCause()}
-	case r.Verdict == Inconclusive && (worst[0].Interval == nil || worst[0].Interval[1] < 2*r.Rule.Threshold):
+	case r.Verdict == Inconclusive &&
+		(worst[0].turns || worst[0].Interval == nil || worst[0].Interval[1] < 2*r.Rule.Threshold):
 		// Its times do not show why it is undecided.
 		parts = []string{"a regression of " + worst[0].label + " is not ruled out: " + worst[0].briefCause()}
+		loaded = slices.DeleteFunc(loaded, func(o outcome) bool { return o.Benchmark == worst[0].Benchmark })
 	default:
 		parts = []string{r.sentence(worst[0])}
 	}
 	if more := len(by[r.Verdict]) - 1; more > 0 && r.Verdict != Pass {
 		parts = append(parts, fmt.Sprintf("%d more with this verdict", more))
+	}
+	if len(loaded) > 0 && r.Verdict == Inconclusive {
+		parts = append(parts, "external load affected most samples of "+labels(loaded, 3))
 	}
 	if accepted := by[outcomeAccepted]; len(accepted) > 0 {
 		text := "-accept allows " + labels(accepted, 3)
@@ -56,11 +64,7 @@ func (r *Result) lead(all []outcome) string {
 const longestCause = 100
 
 func (b *Report) briefCause() string {
-	cause := []rune(strings.Join(strings.Fields(strings.Join(causesOf(b.Reason, b.causes), "; ")), " "))
-	if len(cause) > longestCause {
-		cause = append(cause[:longestCause], '…')
-	}
-	return string(cause)
+	return format.Abridge(strings.Join(causesOf(b.Reason, b.causes), "; "), longestCause)
 }
 
 // passed says what a PASS covers.
@@ -91,29 +95,32 @@ func (r *Result) sentence(o outcome) string {
 	moved := o.movedMetrics(r.Rule.Threshold)
 	worse := slices.ContainsFunc(o.Metrics, func(m Metric) bool { return m.Verdict == Fail })
 	allocates := slices.ContainsFunc(o.Exact, Exact.fails)
-	var text string
 	switch {
 	case o.Verdict != Fail && t.N == 0:
 		return fmt.Sprintf("%s has no valid time (%s)", o.label, strings.Join(slices.Concat(grown, moved), ", "))
 	case o.Verdict != Fail:
 		figures := slices.Concat([]string{o.times()}, grown, moved)
-		text = fmt.Sprintf("%s measured %s (%s)", o.label, percentOrFactor(t.Slowdown), strings.Join(figures, ", "))
+		text := fmt.Sprintf("%s measured %s (%s)", o.label, percentOrFactor(t.Slowdown), strings.Join(figures, ", "))
 		if o.Verdict == Inconclusive {
 			text = "a regression is not ruled out: " + text
 		}
 		return text
-	case !allocates && !worse, o.slower(r.Rule.Threshold):
+	}
+	var changes []string
+	if !allocates && !worse || o.slower(r.Rule.Threshold) {
 		by := format.Fixed(100*t.Slowdown, 0) + " %"
 		if t.Slowdown >= 0.995 {
 			by = format.Fixed(1+t.Slowdown, 1) + "×"
 		}
-		text = fmt.Sprintf("%s is %s slower (%s)", o.label, by, o.times())
-	case allocates:
-		text = fmt.Sprintf("%s allocates more (%s)", o.label, strings.Join(grown, ", "))
-	default:
-		text = fmt.Sprintf("%s is worse (%s)", o.label, strings.Join(moved, ", "))
+		changes = append(changes, fmt.Sprintf("is %s slower (%s)", by, o.times()))
 	}
-	return text + o.place()
+	if allocates {
+		changes = append(changes, "allocates more ("+strings.Join(grown, ", ")+")")
+	}
+	if worse {
+		changes = append(changes, "is worse ("+strings.Join(moved, ", ")+")")
+	}
+	return o.label + " " + format.List(changes, "and") + o.place()
 }
 
 // slower reports whether the blocks show a slowdown beyond chance, or one of over twofold in each block.

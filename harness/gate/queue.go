@@ -36,6 +36,8 @@ const (
 	ordinary
 	optional
 	unreached // is added to the class of a benchmark whose own code is unchanged
+
+	postponed = 2 * unreached // is added once dropped blocks have used its share; even long blocks go before it
 )
 
 func newQueue(cfg *Config, subjects []*Subject) *queue {
@@ -60,10 +62,23 @@ func (q *queue) update(i int) {
 	}
 	estimate := q.ranks[i].price
 	q.ranks[i] = q.cfg.rank(b, r)
+	if b.wasted(r) > q.cfg.Budget/time.Duration(2*len(q.subjects)) {
+		q.ranks[i].class += postponed
+	}
 	// A turn also ends if calibration finds the benchmark much costlier than its listing did.
 	if n := len(b.First) + len(b.Confirming); n%ampleBlocks == 0 && (n > 0 || q.ranks[i].price > 2*estimate) {
 		q.current = -1
 	}
+}
+
+// wasted estimates the time of the dropped short blocks, or returns 0 if the others are enough to expect a verdict.
+func (b *Subject) wasted(r *Report) time.Duration {
+	kept := r.First.N + r.Confirmed.N
+	if r.Dropped <= mostDropped*(kept+leastBlocks) {
+		return 0
+	}
+	samples := bySide(slices.Concat(b.First, b.Confirming))
+	return b.Cost / sliceCount * time.Duration(len(samples[A])+len(samples[B])-sliceCount*kept)
 }
 
 // decided counts the subjects that are likely to get no further block.

@@ -136,7 +136,7 @@ func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Dura
 			return err
 		}
 		at := q.next(left)
-		switch long := cfg.dueLong(s.Subjects, q.reports, left, at >= 0); {
+		switch long := cfg.dueLong(s.Subjects, q.reports, left, at >= 0 && q.ranks[at].class < postponed); {
 		case long >= 0:
 			at, err = long, cfg.longBlock(ctx, s.Subjects[long], left)
 		case at < 0:

@@ -110,3 +110,40 @@ func TestBudgetLeft(t *testing.T) {
 		}
 	}
 }
+
+// Three benchmarks look slower, and all their blocks are dropped. They must leave the others time for short and long
+// samples, and then get the rest.
+func TestDroppedBlocksLeaveOthersTheirShare(t *testing.T) {
+	dropped := func(Side, float64) Slice { return Slice{Nanoseconds: 8000, Disturbed: crowded} }
+	cfg, s := modelled(1, 0, 80*time.Second, dropped, dropped, dropped, unchanged, unchanged, unchanged)
+	for _, b := range s.Subjects[:3] {
+		b.Cost *= 8
+	}
+	s.Subjects[4].optional, s.Subjects[5].exposure = true, indirect
+	cfg.looked = func(b Benchmark) ([]float64, bool) { return []float64{0}, b.Bench < s.Subjects[3].Bench }
+	for _, r := range finish(t, cfg, s)[3:] {
+		if r.Verdict != Pass || r.Long.N != clearLead {
+			t.Errorf("%v, after %d long blocks", r, r.Long.N)
+		}
+	}
+	if s.Spent < cfg.Budget-time.Second {
+		t.Errorf("the run ended after %v", s.Spent)
+	}
+}
+
+func TestWhoIsPostponed(t *testing.T) {
+	for _, c := range []struct {
+		kept, dropped int
+		budget        time.Duration
+		want          bool
+	}{{0, 14, 1, false}, {0, 15, 1, true}, {3, 20, 1, false}, {3, 21, 83, true}, {3, 21, 84, false}} {
+		cfg, s := modelled(1, 0, c.budget*time.Second, unchanged, unchanged)
+		b := s.Subjects[0]
+		b.Cost, b.First = 4*time.Second, slices.Concat(
+			slices.Repeat([]Block{{Slices: slices.Repeat([]Slice{{Nanoseconds: 1}}, sliceCount)}}, c.kept),
+			slices.Repeat([]Block{{Slices: []Slice{{Disturbed: crowded}}}}, c.dropped))
+		if got := newQueue(cfg, s.Subjects).ranks[0].class >= postponed; got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
