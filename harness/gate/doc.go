@@ -62,8 +62,8 @@
 // # Code layout
 //
 // The blocks take turns among [Options.Layouts] random link orders, and as many others confirm a FAIL. From Go 1.25,
-// each function also starts on a cache line. With 1.23 and 1.24, a benchmark that looks slower gets a new order for
-// each block, unless there is only one layout. An older Go has only one order, and a note warns of that.
+// each function also starts on a cache line. Orders still differ, so the error bounds are approximate, and a benchmark
+// that may be slower gets further ones, unless Layouts is 1. A Go before 1.23 has one order, and a note warns of that.
 //
 // # Unchanged code
 //
