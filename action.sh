@@ -66,7 +66,7 @@ first_parent() {
 outruns() {
 	local start=${1%%[~^]*} name shared
 	name=$(git rev-parse --verify --quiet --symbolic-full-name --end-of-options "$start")
-	[[ $start == FETCH_HEAD || $start != HEAD && $start != @ && $name =~ ^refs/(heads|remotes)/ ]] || return 1
+	[[ $start == FETCH_HEAD* || $start != HEAD && $start != @ && $name =~ ^refs/(heads|remotes)/ ]] || return 1
 	for shared in $(git merge-base --all --end-of-options "$1" HEAD); do
 		includes "$2" "$shared" || return 0
 	done
@@ -110,7 +110,8 @@ choose_base() {
 		annotate notice "The base $base now has commits of this pull request, so the gate compares with $parent."
 		base=$parent
 	elif [[ $parent ]] && includes "$base" "$GATE_PULL_HEAD" && ! includes "$base" HEAD; then
-		annotate warning "The base $base includes the pull request, so its change is not measured. Leave out the input base."
+		annotate warning "The base $base includes the pull request, so its change is not measured." \
+			"Leave out the input base."
 	fi
 	includes "$base" HEAD || return 0
 	if [[ ${GITHUB_EVENT_NAME:-} == push ]] && exists "$event_base" && ! includes "$event_base" HEAD &&

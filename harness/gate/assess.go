@@ -117,7 +117,7 @@ func (a assessment) check(short Report, v vote) finding {
 		f.needs = needs{first: !short.Confirming, confirmation: short.Confirming}
 	case f.verdict == Pass && a.subject.exposure == unaffected:
 	case f.verdict != Inconclusive && a.subject.Long.enabled():
-		return v.settle(f, a.moreLong)
+		return contendedCheck(v.settle(f, a.moreLong), a.subject.Long.Blocks)
 	}
 	return f
 }

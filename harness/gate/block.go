@@ -30,8 +30,8 @@ type Slice struct {
 	Disturbed   string  `json:"disturbed,omitempty"` // the external load that affected it, or ""; see [Disturbance]
 	// Metrics are the other values of the result line, separated by tabs, such as "2 queries/op".
 	Metrics string `json:"metrics,omitempty"`
-	// TookTurns is set if external load left too few CPUs for the benchmark's threads, and the sample counts anyway.
-	// It can then contribute to a FAIL, but not to a PASS.
+	// TookTurns is set if external load left too few CPUs for the benchmark's threads. Even if the sample is not
+	// dropped, it can then contribute only to a FAIL.
 	TookTurns bool `json:"took_turns,omitempty"`
 }
 

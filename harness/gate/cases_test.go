@@ -264,19 +264,23 @@ func TestRemedyReplacesSkip(t *testing.T) {
 	})
 }
 
-// A long sample that times out leaves a FAIL as it is, but is an ERROR after a PASS.
+// A long sample that times out leaves a FAIL as it is, but is an ERROR if the run could otherwise pass.
 func TestLongSampleTimesOut(t *testing.T) {
 	testsize.Compiles(t)
 	e := mustOpen(t, casesOptions(t, "Healthy"))
 	t.Setenv("CASES_MAIN", "hangs")
-	for nanos, want := range map[float64]string{1: "^ERROR: .*did not end", 3: "^FAIL: .*short samples only: .*did not end"} {
-		base, work := Slice{Nanoseconds: 1}, Slice{Nanoseconds: nanos}
+	for _, c := range []struct {
+		nanos        float64
+		accept, want string
+	}{{1, "", "^ERROR: "}, {3, "Other", "^FAIL: .*short samples only: "}, {3, "Healthy", "^ERROR: "}} {
+		e.Accept = strings.Fields(c.accept)
+		base, work := Slice{Nanoseconds: 1}, Slice{Nanoseconds: c.nanos}
 		b := &Subject{Benchmark: e.Benchmarks[0], Long: LongSamples{Length: 1, Iterations: 1},
 			First: slices.Repeat([]Block{{Slices: []Slice{base, work, work, base}}}, leastBlocks)}
 		if err := e.Config().block(t.Context(), b, longPhase); err != nil {
 			t.Fatal(err)
 		}
 		r := e.report(b)
-		matches(t, string(r.Verdict)+": "+r.words(), want)
+		matches(t, string(r.Verdict)+": "+r.words(), c.want+".*did not end")
 	}
 }

@@ -185,10 +185,15 @@ func TestFirstLine(t *testing.T) {
 		"INCONCLUSIVE: benchmarks were removed, and none was compared": {Verdict: Inconclusive, Removed: []Benchmark{x}},
 		"ERROR: every benchmark is skipped at run time":                {Verdict: Error},
 		"ERROR: X could not be compared: " + strings.Repeat("é", longestCause-5) + " …": {Verdict: Error,
-			Benchmarks: []Report{{Benchmark: x, Verdict: Error, Reason: strings.Repeat("é", longestCause-5) + " secret"}}},
+			Benchmarks: []Report{{Benchmark: x, Verdict: Error,
+				Reason: strings.Repeat("é", longestCause-5) + " secret"}}},
 		"INCONCLUSIVE: a regression of X is not ruled out: no time; 1 more with this verdict; " +
 			"external load affected most samples of Y": {Verdict: Inconclusive, Benchmarks: []Report{
 			{Benchmark: x, Reason: "no time"}, {Benchmark: y, Dropped: 1}}},
+		"INCONCLUSIVE: a regression of Y is not ruled out: load; 2 more with this verdict; " +
+			"external load affected most samples of Z": {Verdict: Inconclusive, Benchmarks: []Report{
+			{Benchmark: x, Reason: "no time"}, {Benchmark: y, Reason: "load", Dropped: 1},
+			{Benchmark: Benchmark{Bench: "Z"}, Dropped: 1}}},
 		"INCONCLUSIVE: a regression of X is not ruled out: load": {Verdict: Inconclusive,
 			Benchmarks: []Report{{Benchmark: x, Reason: "load", Dropped: 1}}},
 		"INCONCLUSIVE: a regression is not ruled out: X measured +0.0 % (2.00 → 2.00 ns); " +

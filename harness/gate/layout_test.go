@@ -20,11 +20,12 @@ import (
 
 var (
 	linkedPackage = flag.String("linked", "workloads", "BenchmarkLinkOrders measures the package in this `DIR`")
-	linkedBench   = flag.String("linked-bench", "^BenchmarkWorkload$/^txn$/^variant=epoch$", "and these of its benchmarks")
+	linkedBench   = flag.String("linked-bench", "^BenchmarkWorkload$/^txn$/^variant=epoch$", "its benchmarks")
 )
 
 // linked simulates the gate on one benchmark. Each link order shifts each side's time by the spread, and each sample
-// varies by the noise. Both are standard deviations. It returns the shares of the verdicts, and the mean number of orders.
+// varies by the noise. Both are standard deviations. It returns the shares of the verdicts, and the mean
+// number of orders.
 func linked(t *testing.T, runs, layouts int, slowdown, spread, noise float64) (
 	verdicts map[Verdict]float64, orders float64) {
 	verdicts = map[Verdict]float64{}
@@ -61,7 +62,8 @@ func TestLinkOrderErrorRates(t *testing.T) {
 			same, _ := linked(t, runs, c.layouts, 0, c.spread, noise)
 			passes, fails = max(passes, slower[Pass]), max(fails, same[Fail])
 		}
-		t.Logf("spread %v, %d layouts: %.1f %% false PASS, %.2f %% false FAIL", c.spread, c.layouts, 100*passes, 100*fails)
+		t.Logf("spread %v, %d layouts: %.1f %% false PASS, %.2f %% false FAIL",
+			c.spread, c.layouts, 100*passes, 100*fails)
 		if chance := 2 * math.Sqrt(c.most/float64(runs)); passes > c.most+chance || fails > MostFalse {
 			t.Error("that is too many")
 		}

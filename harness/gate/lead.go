@@ -18,7 +18,11 @@ func (r *Result) lead(all []outcome) string {
 	loaded := slices.DeleteFunc(slices.Clone(by[Inconclusive]), func(o outcome) bool {
 		return !o.turns && o.Dropped <= o.First.N+o.Confirmed.N
 	})
-	switch worst := by[r.Verdict]; {
+	worst := by[r.Verdict]
+	if r.Verdict == Inconclusive && 2*len(loaded) > len(worst) && !worst[0].measured() && worst[0].glance == 0 {
+		worst = loaded // more time would not help the others either
+	}
+	switch {
 	case r.Verdict == Pass:
 		parts = r.passed(worst)
 	case len(worst) == 0 && r.Verdict == Error:

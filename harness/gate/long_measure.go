@@ -8,13 +8,13 @@ import (
 
 // longSampler runs a side for long. A failure counts against the working tree only if the base
 // survives the same count, because a benchmark may be written for a short -benchtime. A timeout
-// does not replace a FAIL, because a side that is slower under load can exceed its estimate by far.
+// does not replace a FAIL that counts, because a slower side can far exceed its estimate under load.
 func (e *Experiment) longSampler(ctx context.Context, b *Subject, side Side, layout uint64) sampler {
 	return func(n int) (measurement, error) {
 		s, err := e.injected(b, side, n, func(n int) (measurement, error) { return e.longSample(ctx, b, side, layout, n) })
 		onBase := err
 		if failure, failed := errors.AsType[*failedError](err); failed && side == B {
-			if failure.hung > 0 && e.Rule.final(b, e.AllocTolerance).Verdict == Fail {
+			if failure.hung > 0 && !e.Config().accepts(b.Benchmark) && e.report(b).Verdict == Fail {
 				b.Long.Obstacle = "a long one fails in the working tree (" + failure.why + ")"
 				return s, errObstacle
 			}
@@ -51,9 +51,8 @@ func (e *Experiment) measureLong(ctx context.Context, b *Subject, side Side, lay
 	}
 	if !e.Disturbed && !b.Gross {
 		s.Disturbed = b.longDisturbance(s.footprint)
-	} else if e.parallel(b.Benchmark) && s.load.crowds(b.CPUs) { // such a sample must not overturn a FAIL
-		s.Disturbed = crowded
 	}
+	s.TookTurns = e.tookTurns(b.Benchmark, s.load)
 	return s.Slice, nil
 }
 

@@ -72,8 +72,7 @@ func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout 
 	if err != nil {
 		return Slice{}, e.blame(b, sideError{side, err})
 	}
-	s.Disturbed = e.disturbance(b, s.footprint)
-	s.TookTurns = e.tookTurns(b.Benchmark, s.load) && s.Disturbed == ""
+	s.Disturbed, s.TookTurns = e.disturbance(b, s.footprint), e.tookTurns(b.Benchmark, s.load)
 	return s.Slice, nil
 }
 

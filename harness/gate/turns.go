@@ -4,18 +4,13 @@ import "slices"
 
 const tookTurns = "contention was not measured: external load made its threads take turns; use a quieter machine"
 
-// parallel reports whether b may run threads side by side. Only a trace rules that out.
-func (e *Experiment) parallel(b Benchmark) bool {
-	c, started := e.candidate(b), e.facts(b.Package).goroutines
-	return b.CPUs > 1 && (started == nil || c.concurrent || c.untraced || started[function(b.Bench)].starts)
-}
-
 // tookTurns records the load of a sample, and reports whether it kept the threads of b from running side by side.
-// Idle time comes in ticks of 10 ms, so the recent samples must show that too.
+// Idle time comes in ticks of 10 ms, so the recent samples must show that too. Every benchmark on several CPUs counts,
+// because its goroutines may have started before it.
 func (e *Experiment) tookTurns(b Benchmark, l load) bool {
 	recent := &e.candidate(b).recent
 	*recent = load{recent.available*3/4 + l.available, recent.external*3/4 + l.external, l.cpus}
-	return e.parallel(b) && l.crowds(b.CPUs) && recent.crowds(b.CPUs)
+	return b.CPUs > 1 && l.crowds(b.CPUs) && recent.crowds(b.CPUs)
 }
 
 // contended returns the valid blocks in which the threads ran side by side.
@@ -36,4 +31,17 @@ func (r Rule) contendedPass(blocks []Block) Verdict {
 		return Inconclusive
 	}
 	return Undecided
+}
+
+// contendedCheck corrects what long blocks have made of a finding, if the threads took turns in some of them. They
+// can then dispute a FAIL, but neither give nor confirm a PASS.
+func contendedCheck(f finding, long []Block) finding {
+	switch {
+	case f.verdict != Pass || len(contended(long)) == len(valid(long)):
+	case f.status == LongDecided:
+		return finding{verdict: Inconclusive, status: LongDisputed, reason: tookTurns}
+	default:
+		f.status = LongUnchecked
+	}
+	return f
 }

@@ -39,27 +39,38 @@ func TestThreadsThatTakeTurns(t *testing.T) {
 	}
 }
 
-func TestWhichSamplesTookTurns(t *testing.T) {
-	b := Benchmark{Package: "p", Bench: "BenchmarkX/sub", CPUs: 2}
-	idle, busy := load{available: 100, cpus: 2}, load{available: 100, external: 50, cpus: 2}
-	starts := map[string]goroutineUse{"BenchmarkX": {starts: true}}
-	for name, c := range map[string]struct {
-		candidate candidate
-		traced    map[string]goroutineUse
-		loads     []load
-		want      bool
-	}{
-		"no trace":           {candidate{}, nil, []load{busy}, true},
-		"failed trace":       {candidate{untraced: true}, map[string]goroutineUse{}, []load{busy}, true},
-		"concurrent":         {candidate{concurrent: true}, map[string]goroutineUse{}, []load{busy}, true},
-		"starts goroutines":  {candidate{}, starts, []load{busy}, true},
-		"serial":             {candidate{}, map[string]goroutineUse{}, []load{busy}, false},
-		"a tick is missing":  {candidate{}, nil, []load{idle, idle, idle, busy}, false},
-		"the load has begun": {candidate{}, nil, []load{idle, idle, idle, idle, idle, idle, busy, busy, busy}, true},
-		"the load has ended": {candidate{}, nil, []load{busy, busy, busy, idle}, false},
+func TestLongSamplesThatTakeTurns(t *testing.T) {
+	for want, m := range map[string]model{
+		"^PASS unchecked ": unchanged,
+		"^FAIL agreed ":    slower,
+		"^FAIL decided ":   periodicWork,
+		"^INCONCLUSIVE disputed contention was not measured": lazyTable,
 	} {
-		e, got := &Experiment{candidates: map[Benchmark]*candidate{b: &c.candidate}}, false
-		e.facts("p").goroutines = c.traced
+		cfg, s := modelled(1, 0, ample, func(side Side, n float64) Slice {
+			sample := m(side, n)
+			sample.TookTurns = n > 30_000
+			return sample
+		})
+		r := finish(t, cfg, s)[0]
+		matches(t, fmt.Sprint(r.Verdict, " ", r.Long.Status, " ", r.Reason), want)
+	}
+}
+
+func TestWhichSamplesTookTurns(t *testing.T) {
+	idle, busy := load{available: 100, cpus: 2}, load{available: 100, external: 40, cpus: 2}
+	for name, c := range map[string]struct {
+		cpus  int
+		loads []load
+		want  bool
+	}{
+		"two threads":        {2, []load{busy}, true},
+		"one thread":         {1, []load{{available: 100, external: 100, cpus: 1}}, false},
+		"a tick is missing":  {2, []load{idle, idle, idle, busy}, false},
+		"the load has begun": {2, []load{idle, idle, idle, idle, idle, idle, busy, busy, busy, busy}, true},
+		"the load has ended": {2, []load{busy, busy, busy, idle}, false},
+	} {
+		b := Benchmark{CPUs: c.cpus}
+		e, got := &Experiment{candidates: map[Benchmark]*candidate{b: {}}}, false
 		for _, l := range c.loads {
 			got = e.tookTurns(b, l)
 		}

@@ -83,14 +83,14 @@ func TestAwaitEndsChildren(t *testing.T) {
 	}
 }
 
-// With Disturbed, only a benchmark whose threads need both CPUs loses its PASS.
+// With Disturbed, only a benchmark on several CPUs loses its PASS.
 func TestBusyMachine(t *testing.T) {
 	testsize.Compiles(t)
-	o := casesOptions(t, "Mutex|Healthy")
+	o := casesOptions(t, "Mutex")
 	t.Setenv("CASES_MAIN", "busy")
-	o.Targets[0].CPUs, o.ContentionCPUs, o.Timeout, o.Rule.Blocks = 2, 1, time.Hour, leastBlocks
+	o.ContentionCPUs, o.Timeout, o.Rule.Blocks = 2, time.Hour, leastBlocks
 	r := runGate(t, o)
-	wantOutcomes(t, r, Inconclusive, map[string]string{"Healthy-2": "PASS: $", "Mutex-2": "INCONCLUSIVE: .*take turns"})
+	wantOutcomes(t, r, Inconclusive, map[string]string{"Mutex": "PASS: $", "Mutex-2": "INCONCLUSIVE: .*take turns"})
 	matches(t, reportText(t, r.WriteTable),
 		"^INCONCLUSIVE: a regression of Mutex-2 is not ruled out: contention was not measured",
 		"no slowdown is ruled out for Mutex-2")
@@ -98,7 +98,7 @@ func TestBusyMachine(t *testing.T) {
 	e := mustOpen(t, o)
 	for _, b := range e.Benchmarks {
 		s, err := e.measureLong(t.Context(), &Subject{Benchmark: b, Long: LongSamples{Iterations: 2}}, B, e.First[0])
-		if err != nil || (s.Disturbed != "") != (b.Bench == "BenchmarkMutex") {
+		if err != nil || s.TookTurns != (b.CPUs == 2) {
 			t.Errorf("a long sample of %v is %+v, %v", b, s, err)
 		}
 	}

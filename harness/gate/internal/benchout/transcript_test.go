@@ -71,7 +71,8 @@ func TestSecretsAreWholeOrAbsent(t *testing.T) {
 				if limit == longestLine {
 					padding = padding[:n]
 				}
-				for _, line := range []string{padding + secret, secret + " " + padding, "    x.go:1: " + padding + secret} {
+				for _, line := range []string{padding + secret, secret + " " + padding,
+					"    x.go:1: " + padding + secret} {
 					var out Transcript
 					stdout, _, _ := out.Writers()
 					if _, err := io.WriteString(stdout, line+"\n"); err != nil {
@@ -91,7 +92,8 @@ func TestLengthOfMessages(t *testing.T) {
 	if short := shorten(words); len(short) > longestMessage+len("…") || shorten(json) != json {
 		t.Errorf("the messages are\n%s\n%s", short, shorten(json))
 	}
-	if got := transcribe(t, strings.Repeat("x", 2*longestLine)+"\nno table\n", "").Cause(1, "exit"); got != "exit: no table" {
+	got := transcribe(t, strings.Repeat("x", 2*longestLine)+"\nno table\n", "").Cause(1, "exit")
+	if got != "exit: no table" {
 		t.Errorf("after a long line, the cause is %q", got)
 	}
 }
