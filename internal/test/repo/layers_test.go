@@ -124,6 +124,7 @@ internal/recorder          : core harness/history
 harness/record             : core harness/* internal/recorder internal/tsc
 harness/gate/internal/checkout : harness/gate/internal/host internal/gotool
 harness/gate/internal/build    : harness/gate/internal/benchsource harness/gate/internal/checkout harness/gate/internal/host harness/gate/internal/reach internal/gotool
+harness/gate/internal/benchout : internal/format
 harness/gate/internal/profdiff : harness/gate/internal/benchsource
 harness/gate/internal/repotest : harness/gate/internal/host internal/test/testfile
 harness/gate/internal/*        :
