@@ -152,6 +152,8 @@ func (l *LongReport) conclude(b *Subject, verdict Verdict, findings []finding) {
 	case b.Long.Needless && verdict != Inconclusive:
 		l.Status = LongAgreed
 	case l.Status != LongUnchecked:
+	case len(contended(b.Long.Blocks)) < l.N:
+		l.Why = "threads took turns in the long ones"
 	case l.N > 0:
 		l.Why = "too few long ones"
 	case l.Dropped > 0:

@@ -135,7 +135,7 @@ func (a assessment) metric(out *Report, unit Unit, short, long Metric) finding {
 	if !firstOK || !confirmingOK || !steadyOK {
 		return finding{verdict: Inconclusive, reason: "some samples lack a finite " + name}
 	}
-	report := a.short(&Subject{First: first, Confirming: confirming})
+	report := a.short(&Subject{Benchmark: b.Benchmark, First: first, Confirming: confirming})
 	report.Reason = map[Verdict]string{Fail: "worse: " + short.String(), Inconclusive: "undecided: " + short.String()}[report.Verdict]
 	xs := new(Report).clean(steady)
 	a.removeOnce(out, report.First, Unit{Better: unit.Better}.worsening(*long.A, *short.A), xs)

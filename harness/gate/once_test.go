@@ -163,7 +163,7 @@ func (m mix) recurring(n float64) float64 { return m.each*n + m.repeat*(math.Cei
 
 func (m mix) added(n float64) float64 { return m.once + m.repeat + m.recurring(n) }
 
-// A cost that recurs never passes, and one that is paid once never fails, whatever else a process pays.
+// A cost that recurs fails, whatever else a process pays. One that is paid once passes, unless it doubles a sample.
 func TestMixedCosts(t *testing.T) {
 	rng, tested := rand.New(rand.NewPCG(1, 2)), map[Verdict]int{}
 	sometimes := func(most float64) float64 { return float64(rng.IntN(2)) * most * rng.Float64() }

@@ -57,7 +57,7 @@ type Options struct {
 
 	Budget  time.Duration     // time limit from the call of Open, see [Experiment.Left]; 0: no limit
 	Timeout time.Duration     // a benchmark that runs this long counts as hung; 0: two minutes
-	Now     func() time.Time  // clock for Budget and Timeout, safe for concurrent use; nil: time.Now
+	Now     func() time.Time  // clock for Budget, Timeout and samples, safe for concurrent use; nil: time.Now
 	OnNote  func(text string) // if set, is called with each note as soon as the note is added
 
 	Tags  string // build tags of both sides, as for go test -tags

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -41,9 +42,9 @@ func TestThreadsThatTakeTurns(t *testing.T) {
 
 func TestLongSamplesThatTakeTurns(t *testing.T) {
 	for want, m := range map[string]model{
-		"^PASS unchecked ": unchanged,
-		"^FAIL agreed ":    slower,
-		"^FAIL decided ":   periodicWork,
+		"^PASS unchecked .*threads took turns":               unchanged,
+		"^FAIL agreed ":                                      slower,
+		"^FAIL decided ":                                     periodicWork,
 		"^INCONCLUSIVE disputed contention was not measured": lazyTable,
 	} {
 		cfg, s := modelled(1, 0, ample, func(side Side, n float64) Slice {
@@ -52,7 +53,7 @@ func TestLongSamplesThatTakeTurns(t *testing.T) {
 			return sample
 		})
 		r := finish(t, cfg, s)[0]
-		matches(t, fmt.Sprint(r.Verdict, " ", r.Long.Status, " ", r.Reason), want)
+		matches(t, fmt.Sprint(r.Verdict, " ", r.Long.Status, " ", r.words()), want)
 	}
 }
 
@@ -84,6 +85,13 @@ func TestWhichSamplesTookTurns(t *testing.T) {
 func TestAdviceOnLoad(t *testing.T) {
 	for cpus, want := range map[int]string{1: "machine, or add -disturbed$", 2: "use a quieter machine$"} {
 		b := &Subject{Benchmark: Benchmark{CPUs: cpus}, First: []Block{{Slices: []Slice{{Disturbed: crowded}}}}}
-		matches(t, defaultRule(1).Final(b).causes[0], want)
+		b.First = append(b.First, b.First[0], Block{Slices: make([]Slice, sliceCount)})
+		for _, block := range b.First {
+			for i := range block.Slices {
+				block.Slices[i].Nanoseconds, block.Slices[i].Metrics = 1, "1 q"
+			}
+		}
+		b.Units = map[string]Unit{"q": {Better: Lower}}
+		matches(t, strings.Join(defaultRule(1).Final(b).causes, "; "), "^[^;]*"+want) // the metric has the same cause
 	}
 }
