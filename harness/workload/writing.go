@@ -60,12 +60,14 @@ func (w *mixWorker) collect(c *calls) core.Xid {
 		w.broken("OldestRequired went back from %d to %d although no guard or transaction held it back", w.horizon, h)
 	}
 	w.horizon = h
-	w.lag += float64(c.m.PeekNext() - h) // the bound is read later: never below h
+	// A worker knows only its own transactions, and assumes that the others are as fast.
+	all := w.meter.Read(h, w.latest(0), int64(w.n)+int64(w.rolled)) * int64(len(w.run.workers))
+	w.lag += min(float64(all), float64(c.m.PeekNext()-h)) // the bound is read later: never below h
 	w.lagged++
 	return h
 }
 
-// lagMetric is how far the horizon trailed the allocator.
+// lagMetric is the mean number of transactions that the horizon had not passed.
 func (r *mixRun) lagMetric() []Metric {
 	var lag float64
 	var n uint64

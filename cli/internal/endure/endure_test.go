@@ -206,3 +206,28 @@ func TestNoiseGrowsWithTheGoroutines(t *testing.T) {
 		}
 	}
 }
+
+// gaps hands out only every tenth xid.
+type gaps struct {
+	core.Manager
+	core.Retainer
+	inner core.Manager
+}
+
+func (g gaps) Begin() core.Xid {
+	for range 9 {
+		core.AllocateCommitted(g.inner)
+	}
+	return g.Manager.Begin()
+}
+
+func TestLagCountsNoGaps(t *testing.T) {
+	m := &model{horizon: func(x core.Xid) core.Xid { return x - 5000 }}
+	cfg := m.config()
+	cfg.Length /= 10
+	cfg.New = func() core.Manager { return gaps{m, m, m.Manager} }
+	e := mustRun(t, cfg)
+	if lag := e.Intervals[len(e.Intervals)-1].HorizonLag; lag < 495 || lag > 505 {
+		t.Errorf("a lag of %d, want 500 transactions", lag)
+	}
+}

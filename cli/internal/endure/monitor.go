@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/internal/lag"
 )
 
 const (
@@ -39,7 +40,7 @@ type monitor struct {
 	early  core.Xid
 	behind time.Duration // for how long, or 0
 
-	pending []milestone // see lag
+	meter lag.Meter
 }
 
 // A peak has the largest readings of an interval.
@@ -73,34 +74,7 @@ func (m *monitor) read(r *run, s *session, at time.Duration) {
 		m.follow(r, began, horizon)
 	}
 	p := &m.peaks[r.interval(r.since(r.Clock.Now()))] // not at: the reader may have been preempted since
-	*p = peak{true, max(p.heap, heap), max(p.lag, m.lag(r, next))}
-}
-
-// A milestone is how many transactions had run when the horizon had to reach next.
-type milestone struct {
-	next         core.Xid
-	transactions int64
-}
-
-// mostMilestones are those of 40 seconds. After a longer stall, the lag is too low for a while.
-const mostMilestones = 4096
-
-// lag returns the number of xids from the horizon to next. The marks of a [core.SessionManager] need not be
-// consecutive. Its lag is therefore the transactions since the first reading that the horizon has not passed.
-func (m *monitor) lag(r *run, next core.Xid) int64 {
-	if r.sessions == nil {
-		return int64(next) - int64(m.horizon)
-	}
-	now := r.transactions()
-	if len(m.pending) < mostMilestones {
-		m.pending = append(m.pending, milestone{next, now})
-	}
-	for ; len(m.pending) > 0; m.pending = m.pending[1:] {
-		if m.pending[0].next > m.horizon {
-			return now - m.pending[0].transactions
-		}
-	}
-	return 0
+	*p = peak{true, max(p.heap, heap), max(p.lag, m.meter.Read(m.horizon, s.committed, r.transactions()))}
 }
 
 // advance returns the new time, and whether the reader is to call for the horizon.

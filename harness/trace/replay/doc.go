@@ -35,6 +35,6 @@
 // # Managers with only sessions
 //
 // On a core.SessionsOnly, every snapshot is a guard, which lasts until the session's next snapshot or the end of
-// the transaction. An autocommit write calls Begin and Commit. Lookups name marks, and the horizon's lag is a
-// difference of marks. A trace with savepoints or serializable transactions needs [Load.Reduced].
+// the transaction. An autocommit write calls Begin and Commit. Lookups name marks. A trace with savepoints or
+// serializable transactions needs [Load.Reduced].
 package replay

@@ -91,6 +91,7 @@ func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, er
 	r := &run{load: l, m: m}
 	for i, tp := range l.tapes(workers, seed) {
 		r.workers = append(r.workers, newWorker(r, workload.For(m, i), tp))
+		r.allDraws += tp.draws
 	}
 	if !l.skipHeap {
 		r.heap = liveHeap()
@@ -151,6 +152,8 @@ type run struct {
 	workers []*worker
 	heap    uint64 // live bytes before the first operation
 
+	allDraws int // xids in one pass of every worker's tape
+
 	// pruned is the largest bound that PruneAborted was called with, raised
 	// before the call: what aborted below it may count as committed. It is
 	// written once in many transactions and read only when an aborted xid
@@ -164,7 +167,7 @@ func (r *run) Worker(i int) workload.Worker { return r.workers[i] }
 
 // Finish reports the metrics; counts are sums over the workers.
 //
-//   - horizon-lag-*: how far OldestRequired trailed PeekNext, in xids, sampled
+//   - horizon-lag-*: how many transactions with an xid OldestRequired had not passed, sampled
 //     every 128 transactions of a worker (OldestActive, if that is all there is)
 //   - serializable-as-snapshot-isolation-*: sessions of the trace, and
 //     transactions replayed, if the manager is no core.Serializer

@@ -106,5 +106,5 @@ func (w *worker) vacuumMarks(needed core.Xid, s *workload.Sampler) {
 	if h > needed && !w.recorded {
 		w.broken("Horizon = %d, but the mark %d is active or invisible to a guard; "+tooHigh, h, needed)
 	}
-	w.lagging(w.newestMark + 1 - min(h, w.newestMark+1))
+	w.lagging(h, core.MaxXid)
 }

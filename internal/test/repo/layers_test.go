@@ -65,6 +65,7 @@ core/internal/optional     : core
 core/timestamp             : core core/internal/optional internal/sync/atomic
 core/xids                  : core core/internal/optional internal/sync internal/sync/atomic
 internal/horizon           : core
+internal/lag               : core
 internal/lifecycle         : core
 internal/stack             : internal/format
 internal/calllog           : core core/timestamp internal/format internal/horizon internal/stack
@@ -136,8 +137,8 @@ harness/result             : core harness/* internal/cgroup internal/format inte
 harness/summary            : harness/* internal/format internal/rank
 harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/parameter internal/scaling
 harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/tabulate internal/scaling
-harness/workload           : core harness/* internal/format internal/oltp/cpuwork internal/parameter
-harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
+harness/workload           : core harness/* internal/format internal/lag internal/oltp/cpuwork internal/parameter
+harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/lag internal/textfile
 harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/badger/internal/managed : variants/pipeline
 example/*                  : core
@@ -148,7 +149,7 @@ cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
 cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits harness/pin
-cli/internal/endure        : core harness/pin harness/result internal/horizon internal/lifecycle
+cli/internal/endure        : core harness/pin harness/result internal/horizon internal/lag internal/lifecycle
 cli/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard internal/verdict
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
@@ -159,7 +160,7 @@ cli/internal/build         : cli/internal/instrument internal/gotool internal/pa
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/recorder internal/scorecard internal/verdict internal/stack internal/parameter
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/rank internal/recorder internal/scorecard internal/verdict internal/stack internal/parameter
 cli/internal/command       : variants harness/workload cli/internal/command/*
 cli/xidtest                : core core/timestamp core/xids variants harness/stress cli/internal/build cli/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
 cli                        : variants cli/internal/command

@@ -39,7 +39,7 @@ const (
 
 // gateSame are the folders that are the working tree's on both sides: the harness, which does
 // the measuring, and the helpers that gatePackage imports and an older base may lack.
-var gateSame = []string{"harness", "internal/format", "internal/oltp", "internal/parameter",
+var gateSame = []string{"harness", "internal/format", "internal/lag", "internal/oltp", "internal/parameter",
 	"internal/test/testfile", "internal/test/testsize"}
 
 func Command(inv *base.Invocation) *ffcli.Command {
