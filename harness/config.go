@@ -32,6 +32,7 @@ type Config struct {
 	// mode, which is the mode that best represents a server (see [result.ModeRank]).
 	Budget time.Duration
 	// Strict lets the cases outside the headline mode have as few as one sample, before the budget is exceeded.
+	// Those of the headline mode then get MinRounds samples at every thread count.
 	Strict bool
 	// Wanted, if not nil, reports whether to measure a variant on a workload at a thread count. The
 	// reference cases are always measured.
@@ -39,7 +40,8 @@ type Config struct {
 	// HeadlineLoads are further workloads, measured only in the headline mode and without latencies.
 	HeadlineLoads []workload.Load
 	// Curve has those of Threads that only add points to a scaling curve. Their cases are measured in the headline
-	// mode, in every second round, and without latencies. With Store, they go to [result.Stages.Curve].
+	// mode, in every second round, and without latencies. Without MinRounds and Store, they get at least six samples.
+	// With Store, they go to [result.Stages.Curve].
 	Curve []int
 	// Weight, if not nil, replaces the rule by which [Config.Budget] favours thread counts. It returns
 	// how many samples a case of the headline mode gets in each round. With 0, and in the other modes,

@@ -145,15 +145,20 @@ func (s *schedule) bounds() (least, most int) {
 // wanted returns how many throughput samples each row of t gets in all.
 func (s *schedule) wanted(t *task) int {
 	least, most := s.bounds()
+	floor := 1
+	plotted := t.priority != otherMode && t.group[0].manager != nil && !s.cfg.Store
+	if plotted && (s.cfg.Strict || s.cfg.MinRounds == 0) {
+		floor = least
+	}
 	switch {
 	case least == most:
 		return s.rounds
 	case t.priority == headline:
 		return s.rounds * t.weight
 	case t.priority == curvePoint:
-		return (s.rounds + 1) / 2
+		return max((s.rounds+1)/2, floor)
 	case s.cfg.MinRounds > 0:
-		return max(s.rounds/4, 1)
+		return max(s.rounds/4, floor)
 	case t.priority == supporting:
 		return max(s.rounds/4, least)
 	case s.rounds >= ampleRounds && s.cfg.Weight == nil:

@@ -156,3 +156,20 @@ func TestStrictBudgetSparesTheOtherModes(t *testing.T) {
 		}
 	}
 }
+
+func TestTheHeadlineModeGetsAnIntervalAtEveryThreadCount(t *testing.T) {
+	for _, strict := range []bool{false, true} {
+		cfg := defaultRun(3, time.Second, 1, 2, 4)
+		cfg.Curve, cfg.Weight = []int{2}, func(_ string, threads int) int { return threads / 4 }
+		if cfg.Strict = strict; strict {
+			cfg.MinRounds = 6
+		}
+		s := newSchedule(cfg, plan(cfg), time.Time{})
+		for _, task := range s.tasks {
+			c := task.group[0]
+			if n := s.wanted(task); c.manager != nil && (n == 6) != (c.mode == cfg.headline()) {
+				t.Fatalf("strict: %v; %s gets %d samples", strict, c.row.Name(), n)
+			}
+		}
+	}
+}

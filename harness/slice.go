@@ -245,7 +245,10 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 	}
 	out.counters = grown(counted, r.counters())
 	if broken == nil { // a run that panicked need not be in a state to finish
-		growth := r.liveHeap() - live
+		growth := 0.0
+		if r.sample == 0 && !r.respond { // the metrics of a timed sample are not kept
+			growth = r.liveHeap() - live
+		}
 		retained := growth / float64(max(out.units, 1))
 		metrics, err := finish(run)
 		if err != nil {
