@@ -24,10 +24,9 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 	}
 	const (
 		trace  = "bench trace EqualCalls/epoch/hekaton"
-		oldest = "times txn-horizon/oldest=active epoch/rwmutex threads=2"
+		oldest = "loss txn-horizon/oldest=active rwmutex"
 	)
 	out.below(trace+" high", "1")
-	out.below(oldest, "1")
 
 	g := grid{head: []string{"question", "answer"}, align: "ll"}
 	ask := func(question string, sentences ...string) {
@@ -54,9 +53,9 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 		"the throughput of `hekaton`, and "+ranged("bench rivals Rivals/epoch/osic")+" that of `osic`.",
 		"These models lack savepoints, recovery and serializable transactions.")
 	ask("[Where does `epoch` lose?](paper/paper.md#84-where-does-it-lose)",
-		"In a replay of a PostgreSQL log, it has "+ratio(trace)+" the throughput of `hekaton`",
+		"In a replay of a PostgreSQL log, it has "+ranged(trace)+" the throughput of `hekaton`",
 		"if both get the same calls.",
-		"If every transaction asks for the oldest active xid, it has "+ratio(oldest)+" that of `rwmutex`.")
+		"If every transaction asks for the oldest active xid, it has "+ranged(oldest)+" that of `rwmutex`.")
 	ask("What does it cost to [take no lock](paper/paper.md#long-runs)?",
 		"In one run of "+out.at("endured goroutines epoch")+" busy goroutines, the slowest transaction of `epoch` took",
 		endured("max")+" with `rwmutex`. The heap of `epoch` peaked at "+endured("heap")+".",

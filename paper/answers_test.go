@@ -29,15 +29,15 @@ func TestAnswers(t *testing.T) {
 	if err != nil || strings.Contains(v.text, "†") {
 		t.Fatalf("%v\n%s", err, v.text)
 	}
-	for step := range strings.FieldsSeq("scorecard predict badger reader rivals trace main endurance thousand") {
+	for step := range strings.FieldsSeq("scorecard predict badger reader rivals trace endurance thousand") {
 		if !slices.Contains(v.from, of(step).path) {
 			t.Errorf("the sources %v lack the result of %s", v.from, step)
 		}
 	}
 
 	// Each swap turns one loss of epoch into something else, and a second call undoes that.
-	high := 1.01
-	trace, rows := of("trace").lines, of("main").run.Rows
+	high, otherHigh := 1.01, 1.01
+	trace, outside := of("trace").lines, of("scorecard").card.Outside
 	card, _, err := e.card("endurance")
 	if err != nil {
 		t.Fatal(err)
@@ -48,13 +48,7 @@ func TestAnswers(t *testing.T) {
 			i := slices.IndexFunc(trace, func(l benchmarkLine) bool { return l.name == "EqualCalls/epoch/hekaton" })
 			trace[i].values["high"], high = high, trace[i].values["high"]
 		},
-		"txn-horizon": func() {
-			for i, r := range rows {
-				if other, ok := map[string]string{"epoch": "rwmutex", "rwmutex": "epoch"}[r.Variant]; ok {
-					rows[i].Variant = other
-				}
-			}
-		},
+		"txn-horizon":  func() { outside.Hi, otherHigh = otherHigh, outside.Hi },
 		"endured max":  func() { epoch.Latency, lock.Latency = lock.Latency, epoch.Latency },
 		"endured heap": func() { epoch.PeakHeap, lock.PeakHeap = lock.PeakHeap, epoch.PeakHeap },
 	} {
@@ -67,7 +61,7 @@ func TestAnswers(t *testing.T) {
 
 	of("scorecard").run.Busy = true
 	v, err = table()
-	if err != nil || strings.Count(v.text, "×†") != 4 || !strings.Contains(v.text, "\n† Unreliable") {
+	if err != nil || strings.Count(v.text, "×†") != 5 || !strings.Contains(v.text, "\n† Unreliable") {
 		t.Errorf("the figures of a busy machine: %v\n%s", err, v.text)
 	}
 	s.files = slices.DeleteFunc(s.files, func(f *file) bool { return f.step.name == "badger" })

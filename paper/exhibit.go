@@ -13,6 +13,7 @@ import (
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	ranking "xidlab/internal/verdict"
 )
 
 // An exhibit is a figure or a table of a text, which others refer to by number.
@@ -162,7 +163,7 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 	return value{}, unknown("chart of "+f.path, name, there)
 }
 
-// withOnly returns the part of r that has the variants of a list with commas. An empty list selects all.
+// withOnly returns r for a plot that shows only the variants of a list with commas. An empty list selects all.
 func withOnly(r *result.Run, list string) (*result.Run, error) {
 	if list == "" {
 		return r, nil
@@ -173,7 +174,7 @@ func withOnly(r *result.Run, list string) (*result.Run, error) {
 			return nil, unknown("variant", v, r.Variants())
 		}
 	}
-	return r.Without(slices.DeleteFunc(r.Variants(), func(v string) bool { return slices.Contains(wanted, v) })), nil
+	return ranking.Showing(r, wanted), nil
 }
 
 // picture is an image and its caption.

@@ -16,6 +16,7 @@ var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|sessions|store VARIANT [rival] [over=VARIANT] [in=scorecard]: over the baseline, the best other design, or a variant", (*engine).score},
 	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rival|rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
 	"curve":   {"curve work=VALUE VARIANT [low|high|interval]: speed-up in the curve over work of the default run", (*engine).curve},
+	"loss":    {"loss WORKLOAD VARIANT [low|high]: the loss outside the ranking that the default run quotes", (*engine).loss},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
@@ -80,6 +81,23 @@ func (e *engine) score(c *call, s style) (value, error) {
 			all[setting] = v
 		}
 		return all
+	})
+}
+
+func (e *engine) loss(c *call, s style) (value, error) {
+	low, high := c.flag("low"), c.flag("high")
+	return e.ofLine(c, "scorecard", func(card *ranking.Verdict, l *ranking.Line) map[string]value {
+		f := card.Outside
+		if f == nil || f.Over != l.Variant || f.Hi >= 1 {
+			return nil
+		}
+		x := f.Median
+		if low {
+			x = f.Lo
+		} else if high {
+			x = f.Hi
+		}
+		return map[string]value{f.Cases[0].FullName(): numValue(x, s.number(x))}
 	})
 }
 

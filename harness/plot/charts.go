@@ -68,7 +68,8 @@ func noteFailed(c *Chart, variants []string) {
 
 // A drawing is what the charts of a run have in common.
 type drawing struct {
-	run       *result.Run
+	run       *result.Run     // without the variants that the user has not selected
+	whole     *result.Run     // with them, for every ratio and choice
 	looks     map[string]look // by variant
 	workloads []workload
 	page      bool                           // see ForPage
@@ -83,10 +84,11 @@ type workload struct {
 	rows []*result.Row
 }
 
-func newDrawing(r *result.Run) *drawing {
-	d := &drawing{run: r, looks: assignLooks(variantsOf(r)), known: map[*result.Row]result.Figures{}}
-	d.verdict = sync.OnceValue(func() *verdict.Verdict { return verdict.Decide(r) })
-	d.sweeps = sync.OnceValue(func() []verdict.Sweep { return verdict.Sweeps(r, d.verdict()) })
+func newDrawing(whole *result.Run) *drawing {
+	r := verdict.Selected(whole)
+	d := &drawing{run: r, whole: whole, looks: assignLooks(variantsOf(r)), known: map[*result.Row]result.Figures{}}
+	d.verdict = sync.OnceValue(func() *verdict.Verdict { return verdict.Decide(whole) })
+	d.sweeps = sync.OnceValue(func() []verdict.Sweep { return verdict.Sweeps(whole, d.verdict()) })
 	for _, row := range r.Comparable() {
 		at := slices.IndexFunc(d.workloads, func(w workload) bool { return w.name == row.Workload })
 		if at < 0 {
@@ -226,16 +228,23 @@ func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row)
 	for _, row := range rows {
 		f := d.figures(row)
 		p := at(row, f)
-		p.hollow = f.Doubtful() || f.NeverTogether()
+		p.hollow, p.lone = f.Doubtful() || f.NeverTogether(), f.NsPerOp.N == 1
 		if n := f.NsPerOp.N; least == 0 || n < least {
 			least = n
 		}
 		most = max(most, f.NsPerOp.N)
 		l := c.line(condition(row), row.Variant, d.looks[row.Variant])
-		l.points = append(l.points, p)
+		l.points, l.minor = append(l.points, p), d.recedes(row.Variant)
 	}
 	c.arrange()
 	d.caption(c, medianOf(least, most, "samples"))
+}
+
+// recedes reports whether a variant is neither one of the three main designs, nor one that the user has asked for.
+func (d *drawing) recedes(variant string) bool {
+	facts := d.run.About()
+	askedFor := facts.OwnVariants || facts.Shown != nil || variant == facts.Baseline || d.run.Designs.Of(variant).Source != ""
+	return !askedFor && !slices.Contains(familiar[:mainDesigns], variant)
 }
 
 // medianOf explains points that have between least and most samples.
@@ -252,7 +261,7 @@ func medianOf(least, most int, samples string) string {
 		whiskers += ", or the range with fewer than 6 samples"
 	}
 	if least == 1 {
-		whiskers += ". A single sample has none, and its error is unknown"
+		whiskers += ". A single sample has no whisker or line, and its error is unknown"
 	}
 	if most == 1 {
 		samples = strings.TrimSuffix(samples, "s")

@@ -3,6 +3,7 @@ package plot
 import (
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/verdict"
 )
 
 // A timeSeries is one figure of the endurance runs.
@@ -12,12 +13,14 @@ type timeSeries struct {
 	value               func(result.Interval) float64
 }
 
+const lagSeries = "lag"
+
 var enduranceSeries = []timeSeries{
 	{"heap", "Live heap", "The largest in each interval, as the Go GC last measured it.", figure{text: plain, name: "MiB", order: -1},
 		func(v result.Interval) float64 { return float64(v.Heap) / (1 << 20) }},
 	{"throughput", "Throughput", "The mean of each interval.", figure{text: plain, name: "million transactions per second", order: 1},
 		func(v result.Interval) float64 { return v.Rate / 1e6 }},
-	{"lag", "Horizon lag", "The largest in each interval. A faster variant allocates more xids in the same delay.", figure{text: plain, name: "million xids", order: -1},
+	{lagSeries, "Horizon lag", "The largest in each interval. A faster variant runs more transactions in the same delay.", figure{text: plain, name: "million transactions", order: -1},
 		func(v result.Interval) float64 { return float64(v.HorizonLag) / 1e6 }},
 	{"tail", "p99.9 latency", "Of the transactions that ended in each interval.", figure{text: duration, name: "time per transaction", log: true, order: -1},
 		func(v result.Interval) float64 { return max(v.P999, 1) }},
@@ -35,7 +38,12 @@ func (d *drawing) endurance() (charts []*Chart) {
 		if s.figure.order > 0 {
 			c.subtitle = s.figure.name + "; higher is better"
 		}
+		var omitted []string
 		for _, e := range d.run.Endurance {
+			if s.name == lagSeries && verdict.LagInDoubt(d.run, e.Variant, true) {
+				omitted = append(omitted, e.Variant)
+				continue
+			}
 			for _, v := range e.Intervals {
 				pt := single(s.value(v), false, "")
 				pt.x = min(v.End, e.Planned) // the last interval includes the time that the workers take to stop
@@ -44,12 +52,14 @@ func (d *drawing) endurance() (charts []*Chart) {
 			}
 		}
 		if len(c.panels) == 0 {
-			return nil
+			continue
 		}
 		_, end, _, _ := c.dataRange()
 		c.xTicks = linearTicks{plain}.Ticks(0, end)
 		c.arrange()
-		d.caption(c, s.method)
+		if d.caption(c, s.method); s.name == lagSeries {
+			d.noteOlderLag(c, omitted)
+		}
 		charts = append(charts, c)
 	}
 	return charts

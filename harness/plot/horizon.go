@@ -1,11 +1,14 @@
 package plot
 
 import (
+	"slices"
+
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/verdict"
 )
 
-// The metrics that tell how far the horizon was behind the xids that were allocated.
+// The metrics that count the transactions which the horizon had not passed.
 const (
 	lagMean   = "horizon-lag-xids"
 	lagMedian = "horizon-lag-median-xids" // of a replayed trace
@@ -18,16 +21,19 @@ func (d *drawing) horizon() []*Chart {
 	c := &Chart{
 		Name:     "horizon",
 		title:    "Horizon lag",
-		subtitle: "xids from the horizon to the newest xid, whose versions vacuum must keep; lower is better (" + mode + ")",
-		yLabel:   "xids",
-		figure:   figure{text: plain, name: "xids behind the newest xid", log: true, fixed: true, order: -1, floor: 0.5},
+		subtitle: "transactions that the horizon has not passed, whose versions vacuum must keep; lower is better (" + mode + ")",
+		yLabel:   "transactions",
+		figure:   figure{text: plain, name: "transactions behind", log: true, fixed: true, order: -1, floor: 0.5},
 	}
 	median := false
 	var rows []*result.Row
+	var omitted []string
 	for _, row := range all {
 		_, mean := row.Metric(lagMean)
 		_, med := row.Metric(lagMedian)
-		if mean || med {
+		if (mean || med) && verdict.LagInDoubt(d.run, row.Variant, false) {
+			omitted = append(omitted, row.Variant)
+		} else if mean || med {
 			rows = append(rows, row)
 		}
 	}
@@ -50,5 +56,16 @@ func (d *drawing) horizon() []*Chart {
 		note += " For a replayed trace: the median, with a line to the maximum."
 	}
 	d.caption(c, note)
+	d.noteOlderLag(c, omitted)
 	return c.dotted("workload")
+}
+
+// noteOlderLag says what a run without [result.RunFacts.CountsLag] has counted, and whose lag c therefore omits.
+func (d *drawing) noteOlderLag(c *Chart, omitted []string) {
+	if !d.run.About().CountsLag {
+		c.caveat("This older run counts unused xids too.")
+	}
+	if omitted = slices.Compact(slices.Sorted(slices.Values(omitted))); len(omitted) > 0 {
+		c.caveat("Left out for that reason: " + format.List(omitted, "and") + ".")
+	}
 }

@@ -119,10 +119,13 @@ type inline struct {
 // pens returns the colours of the line. They are found by what they stand for, so
 // that each expression has one colour.
 func (in *inline) pens(l line) pens {
-	s := seriesOf(l.name, l.look)
+	s, label := seriesOf(l.name, l.look), "--ink"
+	if l.minor {
+		s.Color, label = fmt.Sprintf("color-mix(in srgb,%s %d%%,transparent)", s.Color, minorPercent), "--faint"
+	}
 	return pens{
 		series: in.standIn(s.Color),
-		label:  in.standIn("var(--label-" + s.ID + ",var(--ink))"),
+		label:  in.standIn("var(--label-" + s.ID + ",var(" + label + "))"),
 		leader: in.standIn("var(--label-" + s.ID + ",var(--pale))"),
 		hollow: in.standIn("var(--hollow-" + s.ID + ",var(--paper))"),
 	}

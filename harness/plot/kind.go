@@ -22,7 +22,7 @@ func Kinds() []Kind {
 		{"response", "response time of requests against the percentile", each((*drawing).response)},
 		{"trace", "a replayed trace: its transactions per second against threads", each((*drawing).trace)},
 		{"why", "event counters from a run with -explain, such as pushes and retries", each((*drawing).why)},
-		{"horizon", "horizon lag in xids", (*drawing).horizon},
+		{"horizon", "horizon lag in transactions", (*drawing).horizon},
 		{"memory", "bytes and allocations per op, retained memory, Go GC overhead", (*drawing).memory},
 		{"corun", "CPU share of the threads, which reveals external load", (*drawing).corun},
 		{"costs", "costs as multiples of their performance targets, from a run with -costs", (*drawing).costs},

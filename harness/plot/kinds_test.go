@@ -20,7 +20,7 @@ trace-shop: million transactions per second, all threads together; higher is bet
   [pinned, gc off] rwmutex:xxxxx sharded:xoxxx epoch-ordered:xxxxx
 why-short-transactions: events per 1000 transactions (6 threads, pinned, gc ballast)
   [] rwmutex:xx sharded:xx epoch-ordered:xx
-horizon: xids from the horizon to the newest xid, whose versions vacuum must keep; lower is better (pinned, gc off)
+horizon: transactions that the horizon has not passed, whose versions vacuum must keep; lower is better (pinned, gc off)
   [1 thread] rwmutex:xx sharded:xx epoch-ordered:xx
   [6 threads] rwmutex:xx sharded:xx epoch-ordered:xx
 memory-bytes: bytes allocated per op; lower is better (6 threads, pinned, gc off)

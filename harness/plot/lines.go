@@ -2,6 +2,7 @@ package plot
 
 import (
 	"cmp"
+	"image/color"
 	"slices"
 
 	gonum "gonum.org/v1/plot"
@@ -15,6 +16,7 @@ type line struct {
 	remark string // follows the name in its label
 	look   look
 	grey   bool    // a bar that is only there for comparison
+	minor  bool    // likewise for a line, which is thin and pale
 	points []point // ascending by x
 }
 
@@ -24,6 +26,7 @@ type point struct {
 	lo, hi float64 // equal to y where there is no interval
 	hollow bool
 	apart  bool // stands alone: not joined to the next point
+	lone   bool // a single sample, which is joined to neither neighbour
 	note   string
 }
 
@@ -78,7 +81,26 @@ func (pn plotter) pens(l line) pens {
 	if pn.in != nil {
 		return pn.in.pens(l)
 	}
-	return pensOf(l.look)
+	p := pensOf(l.look)
+	if c := l.look.color; l.minor {
+		tint := func(x uint8) uint8 { return uint8(255 - (255-int(x))*minorPercent/100) }
+		p.series, p.label = color.RGBA{tint(c.R), tint(c.G), tint(c.B), c.A}, faint
+	}
+	return p
+}
+
+// minorPercent is the strength of a minor line's colour.
+const minorPercent = 40
+
+// minorFirst yields the lines in the order of drawing, so that no minor one covers another.
+func (p panel) minorFirst(yield func(int, line) bool) {
+	for _, minor := range []bool{true, false} {
+		for i, l := range p.lines {
+			if l.minor == minor && !yield(i, l) {
+				return
+			}
+		}
+	}
 }
 
 // GlyphBoxes implements gonum's GlyphBoxer: room for the labels right of the
@@ -123,15 +145,19 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 	for _, r := range pn.chart.figure.rules {
 		c.StrokeLine2(ruleStyle, c.Min.X, toY(r.at), c.Max.X, toY(r.at))
 	}
-	for i, l := range pn.lines {
-		pens := pn.pens(l)
+	for i, l := range pn.minorFirst {
+		pens, width := pn.pens(l), vg.Points(1.6)
+		if l.minor {
+			width /= 2
+		}
 		var path []vg.Point
 		for k, pt := range l.points {
-			if path = append(path, at(i, pt)); !pt.apart && k < len(l.points)-1 {
+			joined := k < len(l.points)-1 && !pt.apart && !pt.lone && !l.points[k+1].lone
+			if path = append(path, at(i, pt)); joined {
 				continue
 			}
 			if len(path) > 1 {
-				c.StrokeLines(draw.LineStyle{Color: pens.series, Width: vg.Points(1.6), Dashes: l.look.dashes}, path)
+				c.StrokeLines(draw.LineStyle{Color: pens.series, Width: width, Dashes: l.look.dashes}, path)
 			}
 			path = nil
 		}
@@ -141,11 +167,11 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 			}
 		}
 	}
-	size := radius
-	if len(pn.lines) > fewLines {
-		size *= 0.7
-	}
-	for i, l := range pn.lines {
+	for i, l := range pn.minorFirst {
+		size := radius
+		if len(pn.lines) > fewLines || l.minor {
+			size *= 0.7
+		}
 		for k, pt := range l.points {
 			if (len(l.points)-1-k)%max(pn.chart.markEvery, 1) != 0 {
 				continue

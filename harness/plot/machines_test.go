@@ -134,14 +134,11 @@ func TestCurveOfAnUnusualRun(t *testing.T) {
 
 func TestNoLineBridgesDistantCounts(t *testing.T) {
 	for cases, want := range map[string][]int{
-		"a txn 1 1, a txn 64 1":                                   nil,
-		"a txn 1 1, a txn 2 1, a txn 8 1, a txn 60 1, a txn 64 1": {3, 2},
+		"epoch txn 1 1, epoch txn 64 1":                                               nil,
+		"epoch txn 1 1, epoch txn 2 1, epoch txn 8 1, epoch txn 60 1, epoch txn 64 1": {3, 2},
 	} {
-		c := Charts(runOf(t, cases))[0]
-		var got []int
-		for _, path := range record(c).strokes[1.6] {
-			got = append(got, len(path))
-		}
+		c := Charts(repeated(runOf(t, cases), 2))[0]
+		got := curves(c, 1.6)
 		if !slices.Equal(got, want) || c.xTicks[len(c.xTicks)-1].Label != "64" {
 			t.Errorf("%s: lines of %v points, want %v; ticks %v", cases, got, want, c.xTicks)
 		}

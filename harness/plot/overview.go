@@ -12,14 +12,14 @@ import (
 
 // store is the overview of the store stage. As in the scorecard, a finalist has the figures of the final.
 func (d *drawing) store() []*Chart {
-	s, note := summary.New(d.run.StoreRun()), ""
+	s, note := summary.New(d.whole.StoreRun()), ""
 	if s == nil {
 		return nil
 	}
 	card := d.verdict()
-	if final := summary.New(verdict.FinalCases(d.run)); final != nil && card != nil && final.Baseline == s.Baseline {
+	if final := summary.New(verdict.FinalCases(d.whole)); final != nil && card != nil && final.Baseline == s.Baseline {
 		finalists := slices.DeleteFunc(slices.Clone(s.Variants), func(v string) bool {
-			return v == s.Baseline || card.Line(v) == nil || !card.Line(v).InFinal()
+			return v == s.Baseline || verdict.Hidden(d.run, v) || card.Line(v) == nil || !card.Line(v).InFinal()
 		})
 		for _, v := range finalists {
 			replaceCells(s, final, v)
@@ -71,7 +71,7 @@ func centreMeans(p summary.Panel) {
 
 // overview draws the speed-ups of package summary. It needs two variants.
 func (d *drawing) overview() []*Chart {
-	return d.speedupsOf(summary.New(d.run), "throughput ratio, log scale", " Bars start at 1×.")
+	return d.speedupsOf(summary.New(d.whole), "throughput ratio, log scale", " Bars start at 1×.")
 }
 
 func (d *drawing) speedupsOf(s *summary.Summary, subtitle, note string) []*Chart {
@@ -90,7 +90,8 @@ func (d *drawing) speedupsOf(s *summary.Summary, subtitle, note string) []*Chart
 	var samples []int
 	add := func(p summary.Panel, of summary.Case) {
 		for v, cell := range of.Cells {
-			if x, variant := cell.Speedup, s.Variants[v]; x.N > 0 && variant != s.Baseline {
+			x, variant := cell.Speedup, s.Variants[v]
+			if x.N > 0 && variant != s.Baseline && !verdict.Hidden(d.run, variant) {
 				samples = append(samples, x.N)
 				c.dot(format.Plural(p.Threads, "thread"), of.Workload, variant, d.looks[variant],
 					point{y: x.Median, lo: x.Lo, hi: x.Hi, hollow: cell.Unreliable})

@@ -44,6 +44,10 @@ func (d *drawing) scorecard() []*Chart {
 	c.closing = scorecard.Headline(v)
 	c.caveat(strings.TrimSpace(scorecard.Caption(v) + " " + scorecard.ShortTable(v).Legend))
 	noteFailed(c, failedIn(v))
+	if hidden := verdict.Only(v.Choice.Chosen, func(name string) bool { return verdict.Hidden(d.run, name) }); len(hidden) > 0 {
+		c.caveat(strings.Join(append([]string{"Not shown: " + format.List(hidden, "and") + "."},
+			d.run.Designs.Notes(hidden)...), " "))
+	}
 	absent := verdict.Only(v.Standings, func(l *verdict.Line) bool { return l.Speedup == nil && !l.Failed })
 	if len(absent) > 0 {
 		c.caveat(format.List(verdict.Names(absent), "and") + " did not run these workloads in full.")
@@ -52,7 +56,7 @@ func (d *drawing) scorecard() []*Chart {
 }
 
 func failedIn(v *verdict.Verdict) []string {
-	return verdict.Names(verdict.Only(v.Lines, func(l *verdict.Line) bool { return l.Failed }))
+	return verdict.Names(verdict.Only(v.Standings, func(l *verdict.Line) bool { return l.Failed }))
 }
 
 func colourNote(v *verdict.Verdict) string {

@@ -119,6 +119,7 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []verdict.Sweep, samples string,
 				continue
 			}
 			values := []string{p.Value}
+			pt.lone = n == 1
 			if counts = append(counts, n); p.Value == "" {
 				values, level = w.Values(), " A variant without the parameter was measured once, and is drawn at every value."
 			}

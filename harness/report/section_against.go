@@ -85,7 +85,7 @@ func ratioTable(run *summary.Summary, all []summary.Comparison) *Table {
 		}
 		text := summary.Factor(c.Ratio.Median) + "×"
 		if !c.Ratio.Short() {
-			text += " " + format.PlusMinus(c.Ratio.Spread())
+			text += format.Attached(" ", c.Ratio.Median, c.Ratio.Lo, c.Ratio.Hi, summary.Factor)
 		}
 		cell := flagged(text, c.Unreliable)
 		if c.Faster && !c.Unreliable {

@@ -60,6 +60,10 @@ type RunFacts struct {
 	MarksLoad bool `json:"marks_load,omitempty"`
 	// StoreFirst is set if the store ranks the variants that can run it, even if another variant cannot.
 	StoreFirst bool `json:"store_first,omitempty"`
+	// CountsLag is set if every lag of a horizon counts transactions. Otherwise most are differences of xids.
+	CountsLag bool `json:"counts_lag,omitempty"`
+	// Duration is the planned time of all samples, in seconds.
+	Duration float64 `json:"duration_s,omitempty"`
 	// Swept has the parameters of which the named workloads of the store have several values, such as "ops,work".
 	// Each value is ranked on its own.
 	Swept string `json:"swept,omitempty"`
@@ -75,6 +79,8 @@ type RunFacts struct {
 	Baseline string `json:"baseline,omitempty"`
 	// Excluded has the variants that another file shows to violate the contract, such as that of a saved check.
 	Excluded []string `json:"excluded,omitempty"`
+	// Shown, if not nil, has the variants that the plots show. The others still count in every figure.
+	Shown []string `json:"-"`
 }
 
 // Procs returns GOMAXPROCS during the measurements. A CPU quota or a choice of CPUs makes it less than that of [Env],

@@ -103,13 +103,13 @@ func (s *Summary) row(c Case, compact bool) []string {
 		case len(cell.rates) == 0:
 			text = "-"
 		case len(s.Variants) == 1:
-			text = throughput(cell) + interval(stats.Summarize(cell.rates))
+			text = throughput(cell) + interval(stats.Summarize(cell.rates), format.Scaled, compact)
 		case s.Variants[v] == s.Baseline && cell.Row == nil:
 			text = Factor(1)
 		case s.Variants[v] == s.Baseline || cell.Speedup.N == 0:
 			text = throughput(cell)
 		default:
-			text = Factor(cell.Speedup.Median) + interval(cell.Speedup)
+			text = Factor(cell.Speedup.Median) + interval(cell.Speedup, Factor, compact)
 		}
 		if compact {
 			text = strings.ReplaceAll(text, " ", "")
@@ -128,9 +128,13 @@ func (s *Summary) row(c Case, compact bool) []string {
 
 func throughput(c Cell) string { return format.Scaled(stats.Summarize(c.rates).Median) + "/s" }
 
-func interval(x stats.Summary) string {
+// interval follows a figure. A compact table has room for a range only where a percentage would reach below zero.
+func interval(x stats.Summary, text func(float64) string, compact bool) string {
 	if x.Short() {
 		return ""
 	}
-	return fmt.Sprintf(" %4s", format.PlusMinus(x.Spread()))
+	if compact && x.Spread() < 1 {
+		return format.PlusMinus(x.Spread())
+	}
+	return fmt.Sprintf("%5s", format.Attached(" ", x.Median, x.Lo, x.Hi, text))
 }

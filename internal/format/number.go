@@ -93,6 +93,25 @@ func PlusMinus(share float64) string {
 	return "±" + strconv.Itoa(int(math.Ceil(100*share-1e-9))) + "%"
 }
 
+// Interval writes the interval around a median with [PlusMinus]. That would misstate a wide or lopsided interval, so
+// such a one becomes a range such as "0.11–0.35". text writes its ends.
+func Interval(median, lo, hi float64, text func(float64) string) (s string, isRange bool) {
+	near, far := min(hi-median, median-lo)/median, max(hi-median, median-lo)/median
+	if wide, lopsided := far > 0.25, far > 0.1 && far > 3*near; wide || lopsided {
+		return text(lo) + "–" + text(hi), true
+	}
+	return PlusMinus(far), false
+}
+
+// Attached is [Interval] for a table, where it follows its figure after the gap.
+func Attached(gap string, median, lo, hi float64, text func(float64) string) string {
+	s, isRange := Interval(median, lo, hi, text)
+	if isRange {
+		s = "(" + s + ")"
+	}
+	return gap + s
+}
+
 // Scaled writes three digits and a prefix of the metric system: "594k".
 func Scaled(x float64) string {
 	prefixes := []string{"", "k", "M", "G"}

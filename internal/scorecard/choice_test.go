@@ -102,8 +102,8 @@ func TestClauses(t *testing.T) {
 		"all may tie": {"epoch=1.01", "No winner: epoch has 1.01×|rwmutex and epoch tie."},
 		"features need a close speed": {"epoch=2 hekaton=2,2.24,2.24",
 			"Choose hekaton or epoch|If you need one of these, choose epoch."},
-		"a wide interval is imprecise": {"epoch=2 sharded=2,2,2.4", "too imprecise"},
-		"a narrow interval is precise": {"epoch=2 sharded=2,2,2.28", "!too imprecise|epoch and sharded tie."},
+		"a wide interval is imprecise": {"epoch=2 sharded=2,2,2.4", "cannot tell"},
+		"a narrow interval is precise": {"epoch=2 sharded=2,2,2.28", "!cannot tell|epoch and sharded tie."},
 		"a family's default stands for it": {"epoch=2 epoch-tsc=2.08",
 			"Choose epoch: it has 2.00× the throughput of rwmutex|!tie"},
 		"a faster relative wins": {"epoch=2 epoch-tsc=2.2",
@@ -111,7 +111,7 @@ func TestClauses(t *testing.T) {
 		"a distant default displaces none": {"epoch=2 epoch-tsc=2,2.24,2.24", "Choose epoch-tsc or epoch"},
 		"a name makes no family": {"epoch=2 epoch-mine=2.08",
 			"Choose epoch-mine or epoch: epoch-mine has 2.08×"},
-		"the baseline may win": {"sharded=0.5 epoch=0.8", "Choose rwmutex: epoch has 0.80× the throughput of rwmutex"},
+		"the baseline may win": {"sharded=0.5 epoch=0.8", "Choose rwmutex: epoch has 0.80× (±0%) the throughput of rwmutex"},
 		"features come from the facts": {"basic=2 hekaton=3",
 			"basic cannot do pins or recovery.|If you need one of these, choose rwmutex."},
 		"a winner's missing features": {"basic=3 epoch=2",
@@ -142,13 +142,13 @@ func TestTheUsersWorkloadsDecide(t *testing.T) {
 	for name, c := range map[string]struct{ rows, want string }{
 		"the highest thread count": {"a 1 rwmutex=9 epoch=1; a 2 rwmutex=1 epoch=2",
 			"Choose epoch: it has 2.00× the throughput of rwmutex on a at 2 threads on 2 CPUs.|!At worst|!leaves out|" +
-				"On a with 1 thread, epoch has 0.11× the throughput of rwmutex."},
+				"Outside the ranking, epoch has 0.11× (±0%) the throughput of rwmutex (a, 1 thread)."},
 		"each number of workers": {"mix/workers=8 8 rwmutex=1 epoch=1; mix/reads=9 2 rwmutex=1 epoch=4",
 			"2.00× the throughput of rwmutex on mix/workers=8 and mix/reads=9 at 8 and 2 threads|" +
 				"At worst in the ranking, epoch has 1.00× the throughput of rwmutex (mix/workers=8, 8 workers)."},
 		"equal weights": {"a 2 rwmutex=1 epoch=4; b 2 rwmutex=1 epoch=4; log 2 rwmutex=8 epoch=1",
 			"Choose epoch: it has 1.26× the throughput of rwmutex in the mean of 3 workloads at 2 threads on 2 CPUs.|" +
-				"At worst in the ranking, epoch has 0.12× the throughput of rwmutex (log, 2 threads)."},
+				"At worst in the ranking, epoch has 0.12× (±0%) the throughput of rwmutex (log, 2 threads)."},
 		"a family counts once": {"a/n=1 2 rwmutex=1 epoch=2; a/n=2 2 rwmutex=1 epoch=2; b 2 rwmutex=3 epoch=1",
 			"Choose rwmutex"},
 		"the store comes first": {"a 2 rwmutex=9 epoch=1; mix 2 rwmutex=1 epoch=2 hekaton=3",
@@ -174,10 +174,10 @@ func TestTheUsersMixReplacesTheStoreStage(t *testing.T) {
 
 func TestTheWorstCaseCoversTheTable(t *testing.T) {
 	for trace, want := range map[string]string{
-		"1": "At worst in the store, epoch has 0.98× the throughput of sharded (mix, 256 workers). " +
-			"On log, epoch has 0.50× that of sharded.",
-		"0.5": "(mix, 256 workers). On log, epoch has 0.25× that of sharded.",
-		"2":   "0.98× the throughput of sharded (mix, 256 workers).|!On log",
+		"1": "At worst in the store, epoch has 0.98× (±0%) the throughput of sharded (mix, 256 workers); " +
+			"elsewhere 0.50× (±0%) that of sharded (log).",
+		"0.5": "(mix, 256 workers); elsewhere 0.25× (±0%) that of sharded (log).",
+		"2":   "0.98× (±0%) the throughput of sharded (mix, 256 workers).|!elsewhere",
 	} {
 		r := namedRun("log 2 rwmutex=1 sharded=2 epoch=" + trace)
 		r.Scorecard, r.Facts.Named = true, false
@@ -199,10 +199,10 @@ func TestRatiosFollowTheTable(t *testing.T) {
 		}
 	}
 	// A ratio in a sentence is that of the paired samples.
-	says(t, answer(namedRun("a"+speeds+"; log"+speeds)), "epoch has 1.00× the throughput of sharded (a, 2 threads)")
+	says(t, answer(namedRun("a"+speeds+"; log"+speeds)), "epoch has 1.00× (1.00–8.00) the throughput of sharded (a, 2 threads)")
 	r := namedRun("a 2 rwmutex=1") // the column of the store stage follows the ratios between the variants
 	r.Scorecard, r.Store = true, rows("mix"+speeds)
-	says(t, flatText(r), "epoch 4.00±|sharded 4.00±|!2.00±")
+	says(t, flatText(r), "epoch 4.00(|sharded 4.00(|!2.00±")
 	// The table puts epoch ahead, although hekaton is faster in most rounds.
 	says(t, answer(namedRun("short 2 rwmutex=0.5 hekaton=2,3,9 epoch=1,4,7")), "Choose epoch: it has 8.00×")
 	says(t, answer(namedRun("short 2 rwmutex=0.5 hekaton=1,4,7 epoch=2,3,9")), "Choose hekaton or epoch")

@@ -151,7 +151,7 @@ func TestImpreciseTieKeepsTheFastest(t *testing.T) {
 		r.Store[3].Slices[i].Seconds *= 2
 	}
 	text := flatText(r, "sharded", "epoch-tsc")
-	if !strings.HasPrefix(text, "Choose hekaton, ") || !strings.Contains(text, "too imprecise") {
+	if !strings.HasPrefix(text, "Choose hekaton, ") || !strings.Contains(text, "cannot tell") {
 		t.Error(text)
 	}
 }
@@ -161,7 +161,7 @@ func TestImpreciseInEitherDirection(t *testing.T) {
 	for i := range 10 {
 		r.Final[1].Slices[i].Seconds /= 2 // epoch may lead by far
 	}
-	if text := flatText(r); !strings.Contains(text, "too imprecise") {
+	if text := flatText(r); !strings.Contains(text, "cannot tell") {
 		t.Error(text)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"xidlab/harness/result"
+	"xidlab/harness/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/oltp"
 	"xidlab/internal/verdict"
@@ -48,21 +49,27 @@ func opening(v *verdict.Verdict, condition string, first func(string) string) st
 	case outcome == verdict.FewSamples:
 		return v.Leader.Variant + " leads" + condition
 	case outcome == verdict.AllTie:
-		return first("No winner")
+		return first("No winner") + when(v.CannotTell, ", as this run cannot tell which is fastest")
 	case outcome == verdict.OneLeft && !v.Timestamps:
 		return first("Only ") + v.Leader.Variant + " is left to choose"
 	}
 	return first("Choose ") + format.List(v.Choice.Chosen, "or") + condition +
-		when(v.Choice.Outcome == verdict.OneLeft, " (no other such design is left in this run)")
+		when(v.Choice.Outcome == verdict.OneLeft, " (no other such design is left in this run)") +
+		when(v.CannotTell, ", but this run cannot tell which is fastest")
 }
 
 // speedup returns a clause with the gain of the challenger, which must have one.
 func speedup(v *verdict.Verdict, interval bool) string {
 	l, subject := v.Challenger, v.Challenger.Variant+" has"
-	switch winners := those(v, func(l *verdict.Line) bool { return l.Wins }); {
-	case v.Choice.Outcome == verdict.Decided && !l.Wins && l.Tied:
+	losesTie := v.Choice.Outcome == verdict.Decided && !l.Wins && l.Tied
+	soleWinner := l.Wins && v.Choice.Outcome != verdict.AllTie &&
+		len(those(v, func(l *verdict.Line) bool { return l.Wins })) == 1
+	afterMemory := v.Reader != nil && v.Choice.At == "" // the opening is in another sentence
+	switch {
+	case v.CannotTell:
+	case losesTie:
 		subject = l.Variant + " only ties, with"
-	case l.Wins && len(winners) == 1 && v.Choice.Outcome != verdict.AllTie && (v.Reader == nil || v.Choice.At != ""):
+	case soleWinner && !afterMemory:
 		subject = "it has"
 	}
 	return fmt.Sprintf("%s %s the throughput of %s", subject, times(v.Gain, interval), v.Baseline)
@@ -75,13 +82,16 @@ func gain(v *verdict.Verdict) string {
 		return ""
 	}
 	store := v.Challenger.Columns[verdict.Store]
-	text := sentences(speedup(v, f.Vague()), when(!v.OnStage(f.Scope), where(v, f.Scope)), Conditions(f),
+	text := sentences(speedup(v, v.CannotTell), when(!v.OnStage(f.Scope), where(v, f.Scope)), Conditions(f),
 		when(len(f.Settings) > 1 && slices.Contains(f.Settings, verdict.Store),
 			"("+times(store, false)+" in the store)"))
 	work := " with " + duration(float64(verdict.TypicalWork)) + " more work"
 	if v.WorkTies {
 		ties := v.Challenger.Tied && v.Line(v.Baseline).Tied
-		return text + ", " + cmp.Or(when(ties, "and"), "but") + " no clear lead (" + cell(v.WithWork) + ")" + work
+		w := v.WithWork
+		interval, isRange := format.Interval(w.Median, w.Lo, w.Hi, summary.Factor)
+		figure := when(w.Unreliable, "?") + summary.Factor(w.Median) + when(isRange, ", ") + interval
+		return text + ", " + cmp.Or(when(ties, "and"), "but") + " no clear lead (" + figure + ")" + work
 	}
 	return text + when(v.WithWork != nil, ", and "+times(v.WithWork, true)+work)
 }
@@ -103,7 +113,8 @@ func values(v *verdict.Verdict) (list []string) {
 				text += "; " + f.Of + " has " + times(f, true) + " the throughput of " + f.Over
 			}
 		}
-		list = append(list, sentences(append([]string{text + ".", commitTimes(part)}, responses(part)...)...))
+		list = append(list, sentences(append([]string{text + ".", imprecision(part), commitTimes(part)},
+			responses(part)...)...))
 	}
 	return list
 }
@@ -168,7 +179,7 @@ func quantile(rate, q float64) func(*verdict.Line) string {
 	return func(l *verdict.Line) string {
 		r, measured := l.Responses[rate]
 		if s, ok := r.Quantiles[q]; ok {
-			return duration(s.Median) + " " + format.PlusMinus(s.Spread())
+			return duration(s.Median) + format.Attached(" ", s.Median, s.Lo, s.Hi, duration)
 		}
 		return cmp.Or(when(!measured, Missing), when(r.Saturated(), "overloaded"), "too noisy")
 	}

@@ -59,11 +59,21 @@ func Warnings(v *verdict.Verdict) []string {
 			rank.UnequalWork),
 		when(!v.OnStage(v.Scope) && slices.ContainsFunc(cases, shared),
 			"The threads shared CPUs, so the figures include scheduling delays."),
+		drift(v),
 		when(r.Busy && reliability(v) == "", "The machine was busy during a part of the run; ? marks any figure that "+
 			"this has spoiled."),
 		when(v.Focus() != nil && slices.ContainsFunc(v.Focus().Standings, unreliable), unreliableMark))
 	return slices.Concat(present(list...), format.Unsaid(r.Designs.Notes(variants), r.Designs.ModelNote(variants)),
 		rank.Conflicts(r), rank.Conflicts(r.StoreRun()), r.Caveats)
+}
+
+// drift warns that the rates depend on the stage.
+func drift(v *verdict.Verdict) string {
+	ratios := "; paired ratios hold."
+	if v.RatioDrift > 0 {
+		ratios = ", and ratios " + format.Significant(v.RatioDrift, 2) + "×."
+	}
+	return when(v.Drift > 0, "Rates drifted "+format.Significant(v.Drift, 2)+"× between stages"+ratios)
 }
 
 const unreliableMark = "? marks threads that often waited for a CPU, or external load."

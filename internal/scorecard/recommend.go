@@ -42,20 +42,40 @@ func reliability(v *verdict.Verdict) string {
 
 // precision says how far the ranking can be trusted.
 func precision(v *verdict.Verdict) string {
-	switch tied := those(v, func(l *verdict.Line) bool { return l.Tied && !l.Folded }); {
+	switch {
 	case v.Choice.Outcome == verdict.FewSamples: // named workloads take as many samples as fit, also with -quick
 		ignored := len(v.Run.Final) > 0 && !v.Leader.InFinal()
 		remedy := cmp.Or(when(ignored, "repeat the run, as its final lacks a contender or a case"),
 			when(len(v.Named) > 0, "allow a longer -duration"), "leave out -quick")
 		return fmt.Sprintf("A ranking needs %d samples, not %d: %s, or give -slices %[1]d.", v.Choice.Needed,
 			v.Choice.Rounds, remedy)
-	case len(tied) < 2:
-		return ""
-	case v.Imprecise:
-		return "The ranking of " + and(tied) + " is too imprecise; raise -duration."
+	case v.Repeat != nil:
+		return imprecision(v)
 	default:
-		return and(tied) + " tie."
+		return when(len(tied(v)) > 1, and(tied(v))+" tie.")
 	}
+}
+
+func tied(v *verdict.Verdict) []string {
+	return those(v, func(l *verdict.Line) bool { return l.Tied && !l.Folded })
+}
+
+// mostRounds is how many samples of a case a longer -duration can give. Beyond that, it only lengthens them.
+const mostRounds = 100
+
+// imprecision takes the place of a tie that lacks evidence, and names the run that should decide it. It is "" otherwise.
+func imprecision(v *verdict.Verdict) string {
+	if v.Repeat == nil || v.Choice.Outcome == verdict.FewSamples {
+		return ""
+	}
+	flags := fmt.Sprintf("-duration %dm", v.Repeat.Minutes)
+	if len(v.Named) > 0 && v.Repeat.Rounds > mostRounds {
+		flags += fmt.Sprint(" -slices ", v.Repeat.Rounds)
+	}
+	if v.CannotTell {
+		return "Telling " + and(tied(v)) + " apart needs about " + flags + "."
+	}
+	return "This run cannot tell " + and(tied(v)) + " apart; " + flags + " should."
 }
 
 // featured ranks the variants that can do everything.
@@ -65,6 +85,8 @@ func featured(v *verdict.Verdict) string {
 		return ""
 	case ch.Outcome == verdict.FewSamples:
 		return "Among the others, " + ch.Chosen[0] + " leads."
+	case ch.Outcome == verdict.AllTie && v.FeaturedImprecise:
+		return "This run cannot tell the others apart."
 	case ch.Outcome == verdict.AllTie:
 		return "The others all tie."
 	}
@@ -146,27 +168,33 @@ func objections(v *verdict.Verdict) string {
 }
 
 // worstCase names the scope of the worst figure, and a case outside that scope if it is lower still.
-func worstCase(v *verdict.Verdict) (text string) {
-	name := func(f *verdict.Figure) (workload, threads string) {
+func worstCase(v *verdict.Verdict) string {
+	loss := func(f *verdict.Figure, of string, workersAreKnown bool) string {
+		workload, noun := f.Cases[0].FullName(), "thread"
 		if f.InStore() {
-			return workloadOf(v)(f.Cases[0]), Threads(f.Scope, "worker")
+			workload, noun = workloadOf(v)(f.Cases[0]), "worker"
 		}
-		return f.Cases[0].FullName(), Threads(f.Scope, "thread")
+		return fmt.Sprintf("%s %s %s (%s%s)", times(f, f.Unreliable), of, f.Over, workload,
+			when(!workersAreKnown, ", "+Threads(f.Scope, noun)))
 	}
-	if f := v.Worst; f != nil {
-		workload, threads := name(f)
-		text = fmt.Sprintf("At worst in the %s, %s has %s the throughput of %s (%s, %s).",
-			cmp.Or(when(v.OnStage(f.Scope) && len(v.Choice.Basis) == 1, "store"), "ranking"), f.Of,
-			times(f, f.Unreliable && reliability(v) == ""), f.Over, workload, threads)
-	}
+	var outside string
 	if f := v.Outside; f != nil {
-		workload, threads := name(f)
-		usual := len(v.Named) == 0 && f.Cases[0].Threads == v.Scope.CPUs // the headline has that number
-		text = sentences(text, fmt.Sprintf("On %s%s, %s has %s %s %s.", workload, when(!usual, " with "+threads), f.Of,
-			times(f, false)+when(f.Unreliable, " (unreliable)"),
-			cmp.Or(when(v.Worst != nil, "that of"), "the throughput of"), f.Over))
+		asInHeadline := len(v.Named) == 0 && f.Cases[0].Threads == v.Scope.CPUs
+		outside = loss(f, cmp.Or(when(v.Worst != nil, "that of"), "the throughput of"), asInHeadline)
 	}
-	return text
+	switch f := v.Worst; {
+	case f != nil:
+		if reliability(v) != "" { // that sentence covers this figure
+			f = new(*f)
+			f.Unreliable = false
+		}
+		onlyStore := v.OnStage(f.Scope) && len(v.Choice.Basis) == 1
+		return fmt.Sprintf("At worst in the %s, %s has %s%s.", cmp.Or(when(onlyStore, "store"), "ranking"), f.Of,
+			loss(f, "the throughput of", false), when(outside != "", "; elsewhere "+outside))
+	case outside != "":
+		return "Outside the ranking, " + v.Outside.Of + " has " + outside + "."
+	}
+	return ""
 }
 
 // addWork keeps a reader from taking the gain for that of a real engine, if the run has no figure for that.

@@ -27,9 +27,9 @@ func TestADesignWithoutTheStoreLeavesTheOthersTheirFinal(t *testing.T) {
 	says(t, flatText(r), "Choose epoch: |not every variant ran in the store|!1.10× (±0%) with 20 µs") // in 0.7.0
 	r.Facts.StoreFirst = true
 	says(t, flatText(r), "Choose sharded: it has 3.00×|1.20× (±0%) with 20 µs|There is no speed-up for mine|"+
-		"sharded has 0.50× the throughput of mine when measured with sessions.")
+		"sharded has 0.50× (±0%) the throughput of mine when measured with sessions.")
 	r.Facts.Baseline = "mine"
-	says(t, flatText(r), "Choose sharded: it has 0.50× the throughput of mine when measured with sessions|cover only "+
+	says(t, flatText(r), "Choose sharded: it has 0.50× (±0%) the throughput of mine when measured with sessions|cover only "+
 		"a part")
 	if got := verdict.Finalists(r); !slices.Equal(got, []string{"rwmutex", "sharded", "epoch"}) {
 		t.Errorf("the finalists are %v", got)
@@ -52,7 +52,7 @@ func TestOneOutlierMakesNoTie(t *testing.T) {
 		return r
 	}
 	says(t, answer(nine("1,7,7,7,7,7,7,7,7")), "Choose epoch: |!sharded and epoch")
-	says(t, answer(nine("1,1,7,7,7,7,7,7,7")), "Choose epoch or sharded: |too imprecise")
+	says(t, answer(nine("1,1,7,7,7,7,7,7,7")), "Choose epoch or sharded: |cannot tell")
 	says(t, answer(nine("1,2.4,2.4,2.4,2.4,2.4,2.4,2.4,2.4")), "Choose epoch or sharded: ")
 	r := nine("1,7,7,7,7,7,7,7,7")
 	r.Choices = verdict.Decide(r).Choices
@@ -76,7 +76,7 @@ func TestASweepNamesItsWorkers(t *testing.T) {
 func TestTheWorstCaseIncludesTheVariantsOutsideTheFinal(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 a=1 b=0.1 c=2.9 epoch=3; mix 8 rwmutex=1 a=1 b=6 c=2.9 epoch=3")
 	r.Final = storeRows("mix 2 rwmutex=1 c=2 epoch=3; mix 8 rwmutex=1 c=2 epoch=3")
-	says(t, answer(r), "At worst in the store, epoch has 0.50× the throughput of b (mix, 8 workers).")
+	says(t, answer(r), "At worst in the store, epoch has 0.50× (±0%) the throughput of b (mix, 8 workers).")
 	for i := range r.Store {
 		r.Store[i].Slices = r.Store[i].Slices[:5]
 	}

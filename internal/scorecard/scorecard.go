@@ -76,14 +76,19 @@ func those(v *verdict.Verdict, selected func(*verdict.Line) bool) []string {
 // Missing is the text of a figure that was not measured.
 const Missing = "-"
 
-// times words a figure, as in "1.20×". With interval, it adds that and any doubt, as in "1.20× (±5%)".
-func times(f *verdict.Figure, interval bool) string {
+// times words a figure, as in "1.20×". With precise, it adds the interval and any doubt, as in "1.20× (±5%)". A loss
+// and a vague figure always get these. A loss that has no interval gets the number of its samples.
+func times(f *verdict.Figure, precise bool) string {
 	if f == nil {
 		return Missing
 	}
-	remarks := strings.Join(present(when(!f.Short(), format.PlusMinus(f.Spread())),
-		when(f.Unreliable, "unreliable")), ", ")
-	return summary.Factor(f.Median) + "×" + when(interval && remarks != "", " ("+remarks+")")
+	interval, _ := format.Interval(f.Median, f.Lo, f.Hi, summary.Factor)
+	if f.Short() {
+		interval = when(f.Median < 1, format.Plural(f.N, "sample"))
+	}
+	remarks := strings.Join(present(interval, when(f.Unreliable, "unreliable")), ", ")
+	needed := precise || f.Median < 1 || f.Vague()
+	return summary.Factor(f.Median) + "×" + when(needed && remarks != "", " ("+remarks+")")
 }
 
 func duration(ns float64) string {

@@ -90,7 +90,7 @@ func TestNamedBaseline(t *testing.T) {
 	for baseline, want := range map[string]string{
 		"sharded":  "it has 1.50× the throughput of sharded|and 1.20× (±0%) with 20 µs|rwmutex 0.50±0%|!give -baseline",
 		"readview": "it has 2.00× the throughput of readview|!more work|Longer transactions",
-		"epoch":    "Choose epoch: sharded has 0.67× the throughput of epoch|and 0.83× (±0%) with 20 µs",
+		"epoch":    "Choose epoch: sharded has 0.67× (±0%) the throughput of epoch|and 0.83× (±0%) with 20 µs",
 		"absent":   "over rwmutex|Warning: absent has no figures, so the baseline is rwmutex.",
 	} {
 		r.Facts.Baseline = baseline
@@ -105,7 +105,7 @@ func TestNamedBaseline(t *testing.T) {
 	r = namedRun("a 2 rwmutex=1 epoch=4; short 2 rwmutex=1 epoch=2 hekaton=8")
 	says(t, flatText(r), "Warning: There is no speed-up for hekaton")
 	r.Facts.Baseline = "hekaton"
-	says(t, flatText(r), "Choose epoch: it has 0.25× the throughput of hekaton on short|cover only a part")
+	says(t, flatText(r), "Choose epoch: it has 0.25× (±0%) the throughput of hekaton on short|cover only a part")
 }
 
 func TestLongReaderLeadsWithMemory(t *testing.T) {
@@ -147,7 +147,7 @@ func TestLongReaderLeadsWithMemory(t *testing.T) {
 
 func TestHeadlineClaimsNoMoreThanItsInterval(t *testing.T) {
 	for speeds, want := range map[string]string{
-		"epoch=2,3,4":           "Choose epoch: it has 3.00× (±34%) the throughput of rwmutex",
+		"epoch=2,3,4":           "Choose epoch: it has 3.00× (2.00–4.00) the throughput of rwmutex",
 		"epoch=2 hekaton=1.02":  "Choose epoch: it has 2.00× the throughput",
 		"hekaton=1.02 slow=0.5": "Choose rwmutex: hekaton only ties, with 1.02× the throughput of rwmutex",
 		"engine=0.5":            "Choose rwmutex: engine has 0.50×|!rwmutex has",
@@ -210,8 +210,8 @@ func TestDefaultOutputIsShort(t *testing.T) {
 	const paths = 6 // words in the last three lines of xbench run
 	text := Text(verdict.Decide(r), false, 100)
 	says(t, strings.Join(strings.Fields(text), " "),
-		"no clear lead|too imprecise|rows without xids|On log, epoch has 0.50× (unreliable) that of hekaton|256 workers")
-	if n := len(strings.Fields(text)) + paths; n > 160 {
+		"no clear lead|cannot tell|rows without xids|elsewhere 0.50× (±0%, unreliable) that of hekaton (log)|256 workers")
+	if n := len(strings.Fields(text)) + paths; n > 170 {
 		t.Errorf("%d words:\n%s", n, text)
 	}
 }

@@ -43,7 +43,7 @@ func TestStoredChoicesOutrankTheRule(t *testing.T) {
 	says(t, answer(r), "the run is incomplete")
 
 	r = otherRule(ownMixRun("ycsb-a/ops=1 2 rwmutex=1 a=2 b=3; ycsb-a/ops=2 2 rwmutex=1 a=3 b=2", "ops"))
-	says(t, answer(r), "At ops=1, choose rwmutex: |At ops=2, choose rwmutex: ")
+	says(t, answer(r), "At ops=1, choose rwmutex, |At ops=2, choose rwmutex, ")
 }
 
 func TestDamagedChoicesAreIgnored(t *testing.T) {

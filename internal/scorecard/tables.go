@@ -50,13 +50,13 @@ func (t *Table) String() string {
 	return grid.String()
 }
 
-// cell words a speed-up with its interval, as in "1.20±5%".
+// cell words a speed-up with its interval, as in "1.20±5%" or "1.20(0.70–1.30)".
 func cell(f *verdict.Figure) string {
 	if f == nil {
 		return Missing
 	}
 	return when(f.Unreliable, "?") + summary.Factor(f.Median) +
-		when(!f.Short() && f.Of != f.Over, format.PlusMinus(f.Spread()))
+		when(!f.Short() && f.Of != f.Over, format.Attached("", f.Median, f.Lo, f.Hi, summary.Factor))
 }
 
 func isModel(v *verdict.Verdict, l *verdict.Line) bool {
@@ -73,7 +73,7 @@ func ShortTable(v *verdict.Verdict) *Table {
 		stands := slices.ContainsFunc(v.Lines, func(l *verdict.Line) bool {
 			return l.Folded && l.Family == head.Variant
 		})
-		t.Legend = sentences(t.Legend, when(stands, head.Variant+" stands for its variants."))
+		t.Legend = sentences(t.Legend, when(stands && v.Run.About().Shown == nil, head.Variant+" stands for its variants."))
 	}
 	t.add("variant", func(l *verdict.Line) string { return format.Line(l.Variant) + when(isModel(v, l), "†") })
 	if v.Reader != nil {
@@ -85,8 +85,12 @@ func ShortTable(v *verdict.Verdict) *Table {
 		if l.Speedup == nil {
 			return Missing
 		}
-		return format.Scaled(l.Rate)
+		return when(l.Derived, "~") + format.Scaled(l.Rate)
 	})
+	if v.RatesFromFinal {
+		derived := slices.ContainsFunc(t.Lines, func(l *verdict.Line) bool { return l.Derived })
+		t.Caption += " Rates from the final" + when(derived, "; ~derived") + "."
+	}
 	if len(v.Rates) > 0 {
 		r := v.Rates[0]
 		t.add("p50", quantile(r.Rate, 0.5))
@@ -159,7 +163,9 @@ func WholeTable(v *verdict.Verdict) *Table {
 	if v.Rule >= verdict.ByStore {
 		t.add("p99", response)
 		endured("heap", heap(0))
-		endured("lag", lag)
+		endured("lag", func(e *result.Endurance) string {
+			return cmp.Or(when(verdict.LagInDoubt(v.Run, e.Variant, true), Missing), lag(e))
+		})
 	} else { // such a run has no response times
 		endured("p99.9", func(e *result.Endurance) string { return latency(e.Latency, 0.999, "") })
 		endured("max", func(e *result.Endurance) string { return duration(e.Latency.Max) })
@@ -213,8 +219,8 @@ func legend(v *verdict.Verdict) string {
 			marked = marked || f != nil && f.Unreliable
 		}
 	}
-	return sentences(append(list, "±: 95 % interval.", clients,
-		cmp.Or(when(v.Rule >= verdict.ByStore, "lag: of the horizon, in xids."), "p99.9, max: time per transaction."),
+	return sentences(append(list, "± or a range: 95 % interval.", clients,
+		cmp.Or(when(v.Rule >= verdict.ByStore, "lag: of the horizon, in transactions."), "p99.9, max: time per transaction."),
 		when(those(v, func(l *verdict.Line) bool { return response(l) == over }) != nil,
 			over+": overloaded; give a lower -rate."),
 		when(marked, unreliableMark))...)

@@ -41,7 +41,7 @@ func TestUsersClassComesFirst(t *testing.T) {
 	for speeds, want := range map[string]string{
 		"stamps=1 pipeline=2 epoch=3 hekaton=4": "Choose pipeline" + opening + "it has 2.00× the throughput of stamps|" +
 			"epoch has 1.50× the throughput of pipeline and more features, but needs xids in the rows.|!choose epoch",
-		"stamps=3 pipeline=2 epoch=3": "Choose stamps" + opening + "pipeline has 0.67× the throughput of stamps|" +
+		"stamps=3 pipeline=2 epoch=3": "Choose stamps" + opening + "pipeline has 0.67× (±0%) the throughput of stamps|" +
 			"!add pipeline|!more features",
 		"stamps=2 pipeline=2 epoch=9":   "Choose stamps or pipeline" + opening + "|stamps and pipeline tie|!No winner",
 		"stamps=1 pipeline=2":           "Choose pipeline" + opening + "|!needs xids",
@@ -155,7 +155,7 @@ func TestCurveOverWork(t *testing.T) {
 		"ns, "+
 		"but no clear lead (1.10±10%) with 20 µs more work.|!Longer transactions")
 	says(t, flatText(r), "added to ycsb-a on 2 and 256 workers. At work=0, choose epoch: it has 4.00×|"+
-		"At work=20us, no winner: epoch has 1.10×|This curve holds for 6 CPUs.")
+		"At work=20us, no winner, as this run cannot tell which is fastest: epoch has 1.10×|This curve holds for 6 CPUs.")
 	if got := outline(sweeps(r), "epoch"); !strings.Contains(got, "ycsb-a/256@0 8.00") {
 		t.Errorf("the plot has %s", got)
 	}

@@ -27,6 +27,7 @@ func decide(r *result.Run, at string) *Verdict {
 	d.decideValues()
 	d.readReader()
 	d.quote()
+	d.judgeTies()
 	d.readCommitTimes()
 	d.ManyCores = d.openQuestion()
 	return d.Verdict

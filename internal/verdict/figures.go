@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"xidlab/harness/result"
@@ -70,12 +69,6 @@ func newFigure(r *result.Run, of, over string, a, b rank.Entry, cases ...rank.Ca
 		return nil
 	}
 	f.Base, f.Unreliable = stats.Summarize(b.Rates).Median, a.Unreliable || b.Unreliable
-	if f.InStore() && f.Most("flush") == 0 {
-		f.Transaction = 1e9 / f.Base / max(f.Median, 1) // of the faster one, because the other may wait for a lock
-		for _, row := range f.Cases {
-			f.Transaction *= math.Pow(float64(BusyCPUs(r, row.Threads)), 1/float64(len(f.Cases)))
-		}
-	}
 	return f
 }
 
@@ -126,36 +119,40 @@ func (d *decider) tabulate() {
 	d.Scope, d.Columns = scopeOf(d.Run, d.casesOf(deciding)...), map[Setting]Scope{}
 	for _, l := range d.Lines {
 		l.Columns, l.Speedup = map[Setting]*Figure{}, d.speedup(l, base, deciding...)
-		if l.Speedup != nil {
-			l.Rate = d.over(base, base, deciding...).Base * l.Speedup.Median
-		}
 		for _, s := range Settings {
 			d.Columns[s], l.Columns[s] = scopeOf(d.Run, d.cases[s]...), d.speedup(l, base, s)
 		}
 		l.Wins = l == d.Leader || d.Choice.Outcome == Decided && slices.Contains(d.Choice.Chosen, l.Variant)
-		l.Tied, l.Marked = slices.Contains(d.Choice.Tied, l.Variant), l.Wins && d.Choice.Outcome != AllTie || l.Users
-		head := l.defaultAmong(d.Lines)
-		rivalled := slices.ContainsFunc(d.Lines, func(other *Line) bool { return other.Family != l.Family })
-		notable := l.Users || l == base || l.Wins || !l.Eligible() || l.Checked() == Vacuous
-		if l.Folded = head != nil && head.Eligible() && rivalled && !d.facts.OwnVariants && !notable; l.Folded {
-			continue
-		}
-		if d.Standings = append(d.Standings, l); l.Tied {
-			lead := d.ratio(d.Line(d.Choice.Ranked[0]), l, d.Choice.Basis...)
-			d.Imprecise = d.Imprecise || max(lead.Hi, 1/lead.Lo) > 1+vagueness
+		standsOut := l.Wins && d.Choice.Outcome != AllTie
+		l.Tied, l.Marked, l.Folded = slices.Contains(d.Choice.Tied, l.Variant), standsOut || l.Users, d.folds(l)
+		if selected := d.facts.Shown != nil; (selected || !l.Folded) && !Hidden(d.Run, l.Variant) {
+			d.Standings = append(d.Standings, l)
 		}
 	}
+	d.readRates(deciding)
 	median := func(l *Line) float64 { return cmp.Or(l.Speedup, new(Figure)).Median }
 	slices.SortStableFunc(d.Standings, func(a, b *Line) int { return cmp.Compare(median(b), median(a)) })
 	best := d.lines(slices.Concat(d.Choice.Chosen, d.Choice.Ranked))
 	d.Challenger = first(best, func(l *Line) bool { return l != base && !l.Folded })
 }
 
+// folds reports whether the default variant of l's design stands for l.
+func (d *decider) folds(l *Line) bool {
+	head := l.defaultAmong(d.Lines)
+	represented := head != nil && head.Eligible()
+	// The variants of one design are the question if the user has selected them, or if no other design has run.
+	inQuestion := d.facts.OwnVariants || first(d.Lines, func(other *Line) bool { return other.Family != l.Family }) == nil
+	quoted := l.Users || l.Variant == d.Baseline || l.Wins
+	doubtful := !l.Eligible() || l.Checked() == Vacuous
+	return represented && !inQuestion && !quoted && !doubtful
+}
+
 // speedup returns a cell of a table. Medians of ratios are not transitive. So that an anchored column agrees with the
 // choice, each of its cells is the variant's ratio to the leader, times the leader's ratio to the baseline.
 func (d *decider) speedup(l, base *Line, settings ...Setting) *Figure {
 	f := d.over(l, base, settings...)
-	if f != nil && f.InStore() && d.anchored(d.Choice.Basis) && d.Leader != base && d.at == "" {
+	followsChoice := d.anchored(d.Choice.Basis) && d.at == "" // a value of a sweep has direct ratios
+	if f != nil && f.InStore() && followsChoice && d.Leader != base {
 		f.Summary = recentred(f.Summary, d.ratio(d.Leader, base, Store).Median/d.ratio(d.Leader, l, Store).Median)
 	}
 	return f

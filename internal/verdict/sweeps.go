@@ -92,7 +92,10 @@ func Sweeps(r *result.Run, v *Verdict) []Sweep {
 	for _, points := range byKey {
 		setRival(r, choice, points)
 	}
-	return list
+	for i := range list {
+		list[i].Points = slices.DeleteFunc(list[i].Points, func(p Point) bool { return Hidden(r, p.Variant) })
+	}
+	return slices.DeleteFunc(list, Sweep.hasOneValue)
 }
 
 // setRival divides all points by one variant, so that their lines can be compared. It is the fastest in the mean of
@@ -163,8 +166,10 @@ func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
 			}
 		}
 	}
-	return slices.DeleteFunc(list, func(w Sweep) bool { return len(w.Values()) < 2 })
+	return slices.DeleteFunc(list, Sweep.hasOneValue)
 }
+
+func (w Sweep) hasOneValue() bool { return len(w.Values()) < 2 }
 
 func namedKeys(r *result.Run, ofVariant bool) (keys []string) {
 	for _, row := range r.Measured() {

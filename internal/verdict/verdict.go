@@ -25,9 +25,16 @@ type Verdict struct {
 	Rates   []Response        // that of any variant at each rate that the user has asked for, ascending
 	Reader  *result.Row       // the case with the longest reader
 
+	RatesFromFinal bool    // each Line.Rate is at the machine's speed during the final
+	Drift          float64 // the highest ratio of a finalist's speeds in the store's two stages, or 0 if that is small
+	RatioDrift     float64 // likewise for the ratios between finalists, if their intervals show a change
+
+	Repeat            *Repeat // set if the intervals of the tied variants leave room for a lead that matters
+	CannotTell        bool    // that holds for Gain, or all variants are tied
+	FeaturedImprecise bool    // it holds for the tied variants of Featured
+
 	Choice     result.Choice   // the recommendation; the baseline has no part in it
 	Timestamps bool            // Choice is only among the engines with commit timestamps, since the user has one
-	Imprecise  bool            // the intervals of the tied variants leave room for a clear lead
 	Featured   result.Choice   // among the variants with all features; it is empty unless it adds to Choice
 	Choices    []result.Choice // every ranking, for [result.Stages.Choices]
 
@@ -63,7 +70,8 @@ type Line struct {
 	Endurance *result.Endurance
 
 	Speedup   *Figure // over the baseline
-	Rate      float64 // that of the baseline times Speedup, since the variants are measured at different times
+	Rate      float64 // in the scope of Speedup
+	Derived   bool    // Rate is scaled to the final, which this variant has not run
 	Columns   map[Setting]*Figure
 	Client    *Response            // on the store, at the lowest rate
 	Responses map[float64]Response // by the rates that the user has asked for
@@ -84,7 +92,7 @@ type Figure struct {
 	Scope
 	Of, Over    string
 	Base        float64 // the median throughput of Over
-	Transaction float64 // the CPU time of a commit, in ns; 0 outside the store, and if commits wait for a log
+	Transaction float64 // of a Line.Speedup in the store: the CPU time of a commit in ns, unless it waits for a log
 	Unreliable  bool    // external load has touched most samples of most cases
 }
 

@@ -77,7 +77,7 @@ func TestAllOutputsNameOneChoice(t *testing.T) {
 				opening = "At " + ch.At + ", choose "
 			}
 			said := regexp.MustCompile("(?m)^" + opening + format.List(ch.Chosen, "or") +
-				"( if|:|\\.)").MatchString(terminal)
+				"( if|, but this run cannot tell|:|\\.)").MatchString(terminal)
 			if !stored || !said || !slices.Equal(inCSV[ch.At], slices.Sorted(slices.Values(ch.Chosen))) {
 				t.Fatalf("seed %d: the choice is %v; stored: %v, in the table: %v, and\n%s", seed, ch, r.Choices,
 					inCSV, terminal)

@@ -51,6 +51,7 @@ func records(r *result.Run) []record {
 		}
 	}
 	list = slices.Concat(list, unmeasured(r), standings(verdict.Decide(r)))
+	list = slices.DeleteFunc(list, func(c record) bool { return verdict.Hidden(r, c.variant) })
 	failed, facts := verdict.Failed(r), r.About()
 	for i := range list {
 		c := &list[i]

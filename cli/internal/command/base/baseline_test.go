@@ -24,7 +24,8 @@ func TestAnotherBaselineKeepsTheChoice(t *testing.T) {
 	if err := SetBaseline("b", r); err != nil {
 		t.Fatal(err)
 	}
-	if got := scorecard.Headline(verdict.Decide(r)); !strings.HasPrefix(got, "Choose a or b: a has 0.78×") {
+	const want = "Choose a or b, but this run cannot tell which is fastest: a has 0.78×"
+	if got := scorecard.Headline(verdict.Decide(r)); !strings.HasPrefix(got, want) {
 		t.Error(got)
 	}
 }

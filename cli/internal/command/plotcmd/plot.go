@@ -84,7 +84,7 @@ EXIT CODES
 		}
 		for _, r := range runs {
 			inv.Note(scorecard.NoFinalist(r)...)
-			if failed := slices.Compact(slices.Sorted(slices.Values(verdict.Failed(r)))); len(failed) > 0 {
+			if failed := slices.Compact(slices.Sorted(slices.Values(verdict.Failed(verdict.Selected(r))))); len(failed) > 0 {
 				inv.Note("not recommended for a violation of the contract: " + format.Line(format.List(failed, "and")))
 			}
 		}
@@ -124,7 +124,7 @@ func drawAll(inv *base.Invocation, files []string, runs []*result.Run, dir strin
 		if err != nil {
 			return err
 		}
-		if err := result.WriteTables(inv.Out, r); err != nil {
+		if err := result.WriteTables(inv.Out, verdict.Selected(r)); err != nil {
 			return err
 		}
 		paths, err := plot.Write(plot.Charts(r), stem)
@@ -153,6 +153,11 @@ func (f *plotFlags) extension() string {
 func (f *plotFlags) writeTable(inv *base.Invocation, runs []*result.Run) error {
 	if f.kinds != "" {
 		return exit.UsageError(fmt.Errorf("-o %s gets every case of the run: leave out -kind", f.out))
+	}
+	for _, r := range runs {
+		if f.baseline == "" {
+			overShown(r)
+		}
 	}
 	table := sheet.CSV(runs)
 	if table == nil {
@@ -247,7 +252,7 @@ func (f *plotFlags) drawSome(inv *base.Invocation, files []string, runs []*resul
 	return nil
 }
 
-// load returns the part of each run that -variant and -mode select.
+// load returns each run with the selections of -variant and -mode.
 func (f *plotFlags) load(inv *base.Invocation, files []string) (runs []*result.Run, err error) {
 	for _, file := range files {
 		r, err := result.Load(file)

@@ -1,6 +1,7 @@
 package plotcmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,8 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
+	"xidlab/internal/rank"
+	"xidlab/internal/verdict"
 )
 
 // headlineMode is the value of -mode that matches every mode, so that the one with the highest rank is taken.
@@ -19,37 +22,14 @@ func stagesOf(r *result.Run) []*[]result.Row {
 	return []*[]result.Row{&r.Rows, &r.Store, &r.Lengths, &r.Curve, &r.Work, &r.Final, &r.Clients}
 }
 
-// storedVariants returns every variant that a stage of r names.
-func storedVariants(r *result.Run) (names []string) {
-	for _, rows := range stagesOf(r) {
-		for _, row := range *rows {
-			names = append(names, row.Variant)
-		}
-	}
-	for _, c := range r.Checks {
-		names = append(names, c.Variant)
-	}
-	for _, e := range r.Endurance {
-		names = append(names, e.Variant)
-	}
-	for _, s := range r.Skipped {
-		names = append(names, s.Variant)
-	}
-	for _, f := range r.Failures {
-		names = append(names, f.Variant)
-	}
-	slices.Sort(names)
-	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == result.Reference })
-}
-
-// onlyVariants returns the part of r that a -variant flag selects. A name that r has only with parameters
+// onlyVariants marks the variants of r that a -variant flag selects. A name that r has only with parameters
 // selects all of those.
 func onlyVariants(r *result.Run, list string) (*result.Run, error) {
 	if list == "" {
 		return r, nil
 	}
-	all := storedVariants(r)
-	others := slices.Clone(all)
+	all := slices.Sorted(slices.Values(verdict.Variants(r)))
+	var shown []string
 	names, err := base.VariantNames(list, all)
 	if err != nil {
 		return nil, err
@@ -64,14 +44,18 @@ func onlyVariants(r *result.Run, list string) (*result.Run, error) {
 			return nil, fmt.Errorf("the run has no variant %q: choose from %s, or measure it with xbench run -variant",
 				name, format.Line(strings.Join(all, ", ")))
 		}
-		others = slices.DeleteFunc(others, selected)
+		shown = append(shown, verdict.Only(all, selected)...)
 	}
-	part, facts := *r.Without(others), r.About()
-	facts.OwnVariants, part.Facts = true, &facts
-	part.Checks = slices.DeleteFunc(slices.Clone(r.Checks), func(c result.Check) bool {
-		return slices.Contains(others, c.Variant)
-	})
-	return &part, nil
+	return verdict.Showing(r, shown), nil
+}
+
+// overShown gives r a baseline that -variant has selected. Programs rely on that for the ratios of a CSV table.
+func overShown(r *result.Run) {
+	if part := verdict.Selected(r); verdict.Hidden(r, cmp.Or(r.About().Baseline, result.Baseline)) {
+		if m := cmp.Or(rank.New(part), rank.New(part.StoreRun())); m != nil {
+			r.Facts.Baseline = m.Baseline
+		}
+	}
 }
 
 // onlyMode keeps one mode in each stage of r. It is the one with the highest rank among those that have all words

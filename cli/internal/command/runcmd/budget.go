@@ -75,10 +75,10 @@ func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
 }
 
 // fitBudgets divides the time of a default run in the order of importance. The final gets its time first, and then
-// the store gets what its fewest samples need. The workloads get as many rounds as fit in the rest. If not even one
-// does, the final gives up to half of its time.
+// the store gets what its fewest samples need. The workloads get as many rounds as fit in the rest. The final gives up
+// to an eighth of its time if that makes six of them, and up to half if not even one fits.
 func (p *runPlan) fitBudgets() {
-	main, total := p.workloads, p.sampling()
+	main, total := p.workloads, p.sampling()+time.Duration(len(p.variants))*fewerThreadsDuration
 	if p.final != nil {
 		p.final.Budget = min(p.final.Budget, p.finalTime(finalRounds))
 		p.reserved, main.Strict = p.final.Budget, true
@@ -90,13 +90,18 @@ func (p *runPlan) fitBudgets() {
 		p.store.Budget = max(p.store.Budget, harness.LeastBudget(*p.store))
 	}
 	main.Budget = max(total-(p.sampling()-main.Budget), 1)
-	for n := stats.Need(stats.DefaultConfidence); n > 0 && harness.LeastBudget(*main) > main.Budget; n-- {
-		main.MinRounds = n
+	lack := func() time.Duration { return harness.LeastBudget(*main) - main.Budget }
+	takeFromFinal := func(d time.Duration) { // if there is none, d is 0
+		if d > 0 {
+			p.reserved, p.final.Budget, main.Budget = p.reserved-d, p.reserved-d, main.Budget+d
+		}
 	}
-	if lack := harness.LeastBudget(*main) - main.Budget; lack > 0 && p.final != nil { // only on the largest machines
-		lack = min(lack, p.reserved/2)
-		p.reserved, p.final.Budget, main.Budget = p.reserved-lack, p.reserved-lack, main.Budget+lack
+	for n := stats.Need(stats.DefaultConfidence); n > 0 && lack() > 0; n-- {
+		if main.MinRounds = n; n == stats.Need(stats.DefaultConfidence) && lack() <= p.reserved/8 {
+			takeFromFinal(lack())
+		}
 	}
+	takeFromFinal(min(lack(), p.reserved/2)) // only on the largest machines
 }
 
 // finalTime returns how long so many rounds of the final are expected to take.

@@ -32,7 +32,8 @@ const (
 	// For each variant.
 	runCheck, quickRunCheck   = time.Second, 250 * time.Millisecond
 	outsideRunCheck           = 3 * time.Second // go test does not cover a user's variant
-	endurance, quickEndurance = 5 * time.Second, 750 * time.Millisecond
+	endurance, quickEndurance = 4500 * time.Millisecond, 750 * time.Millisecond
+	fewerThreadsDuration      = 500 * time.Millisecond // in a default run, for six samples at every thread count
 
 	leastEndurance, mostEndurance = 100 * time.Millisecond, 1000 * time.Hour
 	mostGoroutines                = 1024 * goroutinesPerCPU

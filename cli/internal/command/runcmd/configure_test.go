@@ -85,18 +85,18 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 		threads                    []int
 		budget                     time.Duration
 	}{
-		{1, 1, 64, []int{1}, 144 * time.Second},
-		{2, 1, 64, []int{1, 2}, 144 * time.Second},
-		{4, 2, 128, []int{1, 2, 3, 4}, 202 * time.Second},
-		{8, 1, 256, []int{1, 2, 4, 8}, 202 * time.Second},
-		{16, 1, 512, []int{1, 2, 4, 8, 16}, 202 * time.Second},
-		{16, 2, 512, []int{1, 2, 4, 8, 16}, 202 * time.Second},
-		{12, 2, 384, []int{1, 2, 4, 8, 12}, 202 * time.Second},
-		{64, 2, 2048, []int{1, 2, 4, 16, 64}, 202 * time.Second},
-		{128, 2, 4096, []int{1, 4, 16, 64, 128}, 202 * time.Second},
-		{192, 1, 6144, []int{1, 4, 16, 64, 192}, 202 * time.Second},
-		{255, 1, 8160, []int{1, 4, 16, 64, 255}, 202 * time.Second}, // the store has two large counts
-		{256, 2, 8192, []int{1, 4, 16, 64, 256}, 202 * time.Second},
+		{1, 1, 64, []int{1}, 150500 * time.Millisecond},
+		{2, 1, 64, []int{1, 2}, 150500 * time.Millisecond},
+		{4, 2, 128, []int{1, 2, 3, 4}, 209500 * time.Millisecond},
+		{8, 1, 256, []int{1, 2, 4, 8}, 209500 * time.Millisecond},
+		{16, 1, 512, []int{1, 2, 4, 8, 16}, 209500 * time.Millisecond},
+		{16, 2, 512, []int{1, 2, 4, 8, 16}, 209500 * time.Millisecond},
+		{12, 2, 384, []int{1, 2, 4, 8, 12}, 209500 * time.Millisecond},
+		{64, 2, 2048, []int{1, 2, 4, 16, 64}, 209500 * time.Millisecond},
+		{128, 2, 4096, []int{1, 4, 16, 64, 128}, 209500 * time.Millisecond},
+		{192, 1, 6144, []int{1, 4, 16, 64, 192}, 209500 * time.Millisecond},
+		{255, 1, 8160, []int{1, 4, 16, 64, 255}, 209500 * time.Millisecond}, // the store has two large counts
+		{256, 2, 8192, []int{1, 4, 16, 64, 256}, 209500 * time.Millisecond},
 	} {
 		t.Run(fmt.Sprintf("cpus=%d/siblings=%d", c.cpus, c.siblings), func(t *testing.T) {
 			top := machineOf(c.cpus, c.siblings)
@@ -113,6 +113,9 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 			for _, stage := range []harness.Config{cfg, *plan.onStore[storeStage], *plan.onStore[clientsStage]} {
 				stage.Variants = cfg.Variants
 				samples += max(scheduled(t, stage), stage.Budget)
+			}
+			if fewer := cfg.MinRounds > 0 && cfg.MinRounds < 6; fewer && c.cpus <= 64 || !cfg.Strict {
+				t.Errorf("the headline mode gets %d samples (at every thread count: %v)", cfg.MinRounds, cfg.Strict)
 			}
 			announced := plan.expected(&result.Run{})
 			total := samples + time.Duration(len(plan.variants))*(runCheck+endurance)
@@ -366,6 +369,7 @@ func TestRunFactsByFlags(t *testing.T) {
 		p := planAfter(t, machineOf(2, 1), f, &c.begun)
 		if c.begun.Rows == nil {
 			c.want.Procs, c.want.MarksLoad, c.want.StoreFirst = 2, true, true
+			c.want.CountsLag, c.want.Duration = true, max(p.sampling().Seconds(), 1)
 		}
 		ranks := c.want.OneRule && !c.want.Paced && !c.want.Costs
 		if p.facts.Builds = nil; !reflect.DeepEqual(p.facts, c.want) || p.ranksByStore != ranks {

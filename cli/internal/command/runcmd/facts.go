@@ -24,7 +24,7 @@ func runFacts(f *runFlags, p *runPlan, begun *result.Run) result.RunFacts {
 		facts = result.RunFacts{Paced: p.workloads.Paced, Costs: f.costs, Reduces: true, Procs: p.machine.procs}
 		facts.OwnThreads, facts.Swept = f.threads != "", sweptKeys(p.workloads.Loads)
 		facts.OwnVariants, facts.StoreFirst = f.variant != "", true
-		facts.MarksLoad = true
+		facts.MarksLoad, facts.CountsLag, facts.Duration = true, true, p.sampling().Seconds()
 		facts.WorkCurve = p.onStore[workStage] != nil
 		facts.Thinned = len(p.workloads.Curve) > 0 || !facts.OwnThreads && p.machine.procs < len(p.machine.cpus)
 	}

@@ -1,0 +1,107 @@
+package plot
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"gonum.org/v1/plot/vg"
+
+	"xidlab/harness/result"
+	"xidlab/internal/verdict"
+)
+
+// repeated gives each case so many samples.
+func repeated(r *result.Run, samples int) *result.Run {
+	for i := range r.Rows {
+		r.Rows[i].Slices = slices.Repeat(r.Rows[i].Slices[:1], samples)
+	}
+	return r
+}
+
+// curves returns the number of points of each line that is drawn with this width.
+func curves(c *Chart, width vg.Length) (points []int) {
+	for _, path := range record(c).strokes[width] {
+		points = append(points, len(path))
+	}
+	return points
+}
+
+func TestNoLineJoinsASingleSample(t *testing.T) {
+	for name, cases := range map[string]string{
+		"throughput-txn": "epoch txn 1 1, epoch txn 2 1, epoch txn 3 1, epoch txn 4 1, epoch txn 5 1, epoch txn 6 1",
+		"sweep-ops": "a tpc-b/ops=1 2 1, a tpc-b/ops=2 2 1, a tpc-b/ops=3 2 1, a tpc-b/ops=4 2 1, a tpc-b/ops=5 2 1," +
+			"a tpc-b/ops=6 2 1",
+	} {
+		r := repeated(runOf(t, cases), 2)
+		r.Rows[2].Slices = r.Rows[2].Slices[:1]
+		charts, err := Select(Charts(r), name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := curves(charts[0], 1.6); len(got) < 2 || !slices.Equal(got[:2], []int{2, 3}) {
+			t.Errorf("%s has lines of %v points", name, got)
+		}
+	}
+}
+
+func TestTheMainDesignsStandOut(t *testing.T) {
+	var cases []string
+	for _, v := range strings.Fields("rwmutex sharded epoch epoch-tsc procarray readview mine") {
+		cases = append(cases, v+" txn 1 1", v+" txn 2 1")
+	}
+	r := repeated(runOf(t, strings.Join(cases, ",")), 2)
+	r.Designs, r.Facts = result.Designs{{Variant: "mine", Source: "1"}}, &result.RunFacts{Baseline: "readview"}
+	order := func(r *result.Run) (text string) {
+		for _, l := range Charts(r)[0].panels[0].minorFirst {
+			text += fmt.Sprint(" ", l.name, map[bool]string{true: "-"}[l.minor])
+		}
+		return text
+	}
+	if got := order(r); got != " epoch-tsc- procarray- rwmutex sharded epoch readview mine" {
+		t.Errorf("the lines are drawn in the order%s", got)
+	}
+	c := Charts(r)[0]
+	svg, _ := c.Encode("svg")
+	page, _ := c.Inline("a")
+	if strong := hex(lookOf(ownLook("procarray")).color); len(curves(c, 1.6)) != 5 ||
+		strings.Contains(string(svg), strong) || strings.Count(page, "color-mix(in srgb,var(--series-procarray") == 0 {
+		t.Errorf("procarray does not recede; %d lines are thick", len(curves(c, 1.6)))
+	}
+	selected := order(verdict.Showing(r, []string{"epoch", "procarray"}))
+	if r.Facts.OwnVariants = true; strings.Contains(order(r)+selected+" ", "- ") {
+		t.Errorf("selected variants recede:%s and%s", order(r), selected)
+	}
+}
+
+func TestAnOlderLagWithGapsIsLeftOut(t *testing.T) {
+	r := runOf(t, "epoch log 2 1, osic log 2 1, mine log 2 1")
+	r.Designs = result.Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "mine", Source: "1"}}
+	for i, row := range r.Rows {
+		r.Rows[i].Metrics = []result.Metric{{Name: lagMedian, Value: 170e6}}
+		r.Endurance = append(r.Endurance,
+			result.Endurance{Variant: row.Variant, Planned: 1, Intervals: []result.Interval{{End: 1, HorizonLag: 5}}})
+	}
+	for _, c := range []struct {
+		name, lines, note string
+		counts            bool
+	}{
+		{"horizon", "epoch", "xids too. Left out for that reason: mine and osic.", false},
+		{"endurance-lag", "epoch osic", "reason: mine.", false},
+		{"endurance-heap", "epoch osic mine", "", false}, {"horizon", "epoch osic mine", "", true},
+	} {
+		r.Facts = &result.RunFacts{CountsLag: c.counts}
+		charts, err := Select(Charts(r), c.name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var lines []string
+		for _, s := range charts[0].Series() {
+			lines = append(lines, s.Name)
+		}
+		if note := charts[0].caption[0]; strings.Join(lines, " ") != c.lines || !strings.Contains(note, c.note) {
+			t.Errorf("%+v: %v; %s", c, lines, note)
+		}
+	}
+}
