@@ -33,7 +33,7 @@ func TestFormat(t *testing.T) {
 		{PlusMinus(0.07), "±7%"}, {PlusMinus(0.071), "±8%"}, {PlusMinus(0), "±0%"},
 		{Attached("", 100, 93, 105, Digits), "±7%"}, {Attached(" ", 100, 99, 107.1, Digits), " ±8%"},
 		{Attached("", 1, 1, 1, Digits), "±0%"}, {Attached("", 100, 76, 125, Digits), "±25%"},
-		{Attached("", 100, 74, 126, Digits), "(74.0–126)"}, // wide
+		{Attached("", 100, 74, 126, Digits), "(74.0–126)"},                                                     // wide
 		{Attached("", 100, 98, 112, Digits), "(98.0–112)"}, {Attached("", 100, 88, 102, Digits), "(88.0–102)"}, // lopsided
 	} {
 		if c[0] != c[1] {
