@@ -525,3 +525,28 @@ func TestOnlySmallManagersAreKept(t *testing.T) {
 		}
 	}
 }
+
+// A timed sample keeps no metric, so it needs only the collection before its window.
+func TestATimedSampleForcesOneCollection(t *testing.T) {
+	for sample, want := range map[int]uint32{0: 2, sampleEvery: 1} {
+		r := &sliceRun{load: references(1)[0], threads: 1, clock: &tickClock{perRead: 250}, sample: sample,
+			window: time.Millisecond}
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := r.do(t.Context())
+		if runtime.ReadMemStats(&after); err != nil || after.NumForcedGC-before.NumForcedGC != want {
+			t.Errorf("timing every %d calls: %d collections, %v", sample, after.NumForcedGC-before.NumForcedGC, err)
+		}
+	}
+}
+
+func TestOnlyANewRunIsKnownToCountItsLag(t *testing.T) {
+	cfg := small(t, []Variant{good()}, "retain")
+	rec := newRecorder(t, t.TempDir(), cfg)
+	for _, isNew := range []bool{true, false} {
+		rec.Update(func(s *result.Stages) { s.Facts = nil })
+		if _, err := Measure(t.Context(), cfg, rec); err != nil || rec.Run().About().CountsLag != isNew {
+			t.Errorf("new: %v; %+v, %v", isNew, rec.Run().About(), err)
+		}
+	}
+}

@@ -57,9 +57,8 @@ func (d *drawing) endurance() (charts []*Chart) {
 		_, end, _, _ := c.dataRange()
 		c.xTicks = linearTicks{plain}.Ticks(0, end)
 		c.arrange()
-		if d.caption(c, s.method); s.name == lagSeries {
-			d.noteOlderLag(c, omitted)
-		}
+		d.caption(c, s.method)
+		noteLagInDoubt(c, omitted)
 		charts = append(charts, c)
 	}
 	return charts

@@ -56,16 +56,12 @@ func (d *drawing) horizon() []*Chart {
 		note += " For a replayed trace: the median, with a line to the maximum."
 	}
 	d.caption(c, note)
-	d.noteOlderLag(c, omitted)
+	noteLagInDoubt(c, omitted)
 	return c.dotted("workload")
 }
 
-// noteOlderLag says what a run without [result.RunFacts.CountsLag] has counted, and whose lag c therefore omits.
-func (d *drawing) noteOlderLag(c *Chart, omitted []string) {
-	if !d.run.About().CountsLag {
-		c.caveat("This older run counts unused xids too.")
-	}
+func noteLagInDoubt(c *Chart, omitted []string) {
 	if omitted = slices.Compact(slices.Sorted(slices.Values(omitted))); len(omitted) > 0 {
-		c.caveat("Left out for that reason: " + format.List(omitted, "and") + ".")
+		c.caveat("Left out, as this older run counted their unused xids too: " + format.List(omitted, "and") + ".")
 	}
 }

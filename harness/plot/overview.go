@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"xidlab/harness/result"
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/verdict"
@@ -12,22 +13,16 @@ import (
 
 // store is the overview of the store stage. As in the scorecard, a finalist has the figures of the final.
 func (d *drawing) store() []*Chart {
-	s, note := summary.New(d.whole.StoreRun()), ""
+	s, note := d.storeSummary(d.whole)
 	if s == nil {
 		return nil
 	}
-	card := d.verdict()
-	if final := summary.New(verdict.FinalCases(d.whole)); final != nil && card != nil && final.Baseline == s.Baseline {
-		finalists := slices.DeleteFunc(slices.Clone(s.Variants), func(v string) bool {
-			return v == s.Baseline || verdict.Hidden(d.run, v) || card.Line(v) == nil || !card.Line(v).InFinal()
-		})
-		for _, v := range finalists {
-			replaceCells(s, final, v)
-			note = " The figures of " + format.List(finalists, "and") + " are from the final."
-		}
-	}
-	for _, p := range s.Panels {
-		centreMeans(p)
+	if final := summary.New(verdict.FinalCases(d.whole)); final != nil && final.Baseline != s.Baseline {
+		usual := verdict.Showing(d.whole, nil) // a baseline that was no finalist must not drop the final
+		usual.Facts.Baseline = final.Baseline
+		over, finalists := d.storeSummary(usual)
+		rebase(s, over)
+		note = finalists
 	}
 	charts := d.speedupsOf(s, "throughput ratio", note)
 	for _, c := range charts {
@@ -37,6 +32,45 @@ func (d *drawing) store() []*Chart {
 		}
 	}
 	return charts
+}
+
+// storeSummary returns the figures of the plot store, and a sentence about those from the final.
+func (d *drawing) storeSummary(r *result.Run) (s *summary.Summary, note string) {
+	if s = summary.New(r.StoreRun()); s == nil {
+		return nil, ""
+	}
+	card := d.verdict()
+	if final := summary.New(verdict.FinalCases(r)); final != nil && card != nil && final.Baseline == s.Baseline {
+		finalists := slices.DeleteFunc(slices.Clone(s.Variants), func(v string) bool {
+			return v == s.Baseline || card.Line(v) == nil || !card.Line(v).InFinal()
+		})
+		for _, v := range finalists {
+			replaceCells(s, final, v)
+		}
+		if finalists = verdict.Only(finalists, func(v string) bool { return !verdict.Hidden(d.run, v) }); len(finalists) > 0 {
+			note = " The figures of " + format.List(finalists, "and") + " are from the final."
+		}
+	}
+	for _, p := range s.Panels {
+		centreMeans(p)
+	}
+	return s, note
+}
+
+// rebase gives the cells of s the ratios that they have to each other in over, which has another baseline.
+func rebase(s, over *summary.Summary) {
+	base := slices.Index(s.Variants, s.Baseline)
+	for i, p := range s.Panels {
+		from := append(slices.Clip(over.Panels[i].Cases), over.Panels[i].Overall)
+		for k, c := range append(slices.Clip(p.Cases), p.Overall) {
+			for v := range c.Cells {
+				x, ratio := &c.Cells[v].Speedup, from[k].Cells[v].Speedup.Median/from[k].Cells[base].Speedup.Median
+				if x.N > 0 && ratio > 0 && !math.IsInf(ratio, 0) {
+					x.Median, x.Lo, x.Hi = ratio, min(x.Lo, ratio), max(x.Hi, ratio)
+				}
+			}
+		}
+	}
 }
 
 // replaceCells gives a variant the cells that it has in the final.

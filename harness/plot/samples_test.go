@@ -76,7 +76,7 @@ func TestTheMainDesignsStandOut(t *testing.T) {
 }
 
 func TestAnOlderLagWithGapsIsLeftOut(t *testing.T) {
-	r := runOf(t, "epoch log 2 1, osic log 2 1, mine log 2 1")
+	r := runOf(t, "sharded log 2 1, epoch log 2 1, osic log 2 1, mine log 2 1")
 	r.Designs = result.Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "mine", Source: "1"}}
 	for i, row := range r.Rows {
 		r.Rows[i].Metrics = []result.Metric{{Name: lagMedian, Value: 170e6}}
@@ -87,9 +87,9 @@ func TestAnOlderLagWithGapsIsLeftOut(t *testing.T) {
 		name, lines, note string
 		counts            bool
 	}{
-		{"horizon", "epoch", "xids too. Left out for that reason: mine and osic.", false},
-		{"endurance-lag", "epoch osic", "reason: mine.", false},
-		{"endurance-heap", "epoch osic mine", "", false}, {"horizon", "epoch osic mine", "", true},
+		{"horizon", "sharded", "xids too: epoch, mine and osic.", false},
+		{"endurance-lag", "sharded epoch osic", "xids too: mine.", false},
+		{"endurance-heap", "sharded epoch osic mine", "", false}, {"horizon", "sharded epoch osic mine", "", true},
 	} {
 		r.Facts = &result.RunFacts{CountsLag: c.counts}
 		charts, err := Select(Charts(r), c.name)

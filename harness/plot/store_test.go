@@ -54,3 +54,20 @@ func TestStorePlotShowsTheFinal(t *testing.T) {
 		}
 	}
 }
+
+func TestABaselineOutsideTheFinalOnlyDividesTheStorePlot(t *testing.T) {
+	r := scorecardtest.Run(scorecardtest.Three()[0], scorecardtest.Three()[2])
+	r.RanksByStore, r.Store, r.Final = true, storeRows(1), storeRows(1.5)
+	for _, workload := range []string{"ycsb-a", "tpc-b"} {
+		r.Store = append(r.Store, scorecardtest.Row("slow", workload, 2, 9, 0.5))
+	}
+	r.Endurance = append(r.Endurance, result.Endurance{Variant: "slow", Stalls: true}) // so it is no contender
+	r.Facts = &result.RunFacts{Baseline: "slow"}
+	for i, l := range newDrawing(r).store()[0].panels[0].lines {
+		for _, pt := range l.points {
+			if want := []float64{2, 6}[i]; math.Abs(pt.y-want) > 1e-9 || pt.lo > pt.y || pt.hi < pt.y {
+				t.Errorf("%s has %+v, want %v", l.name, pt, want)
+			}
+		}
+	}
+}

@@ -47,7 +47,7 @@ func (m *model) failures() *Section {
 
 func (m *model) horizon() *Section {
 	return m.measuredSection("horizon", "Horizon lag", "xbench run -workload retain,mixed",
-		"Lag is counted in xids, not in time. A faster variant can therefore show more lag, because it begins more transactions while a reader stalls.", m.figures("horizon"))
+		"Lag is counted in transactions, not in time. A faster variant can therefore show more lag, because it begins more transactions while a reader stalls.", m.figures("horizon"))
 }
 
 func (m *model) collector() *Section {

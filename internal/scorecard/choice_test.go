@@ -141,8 +141,8 @@ func TestClauses(t *testing.T) {
 func TestTheUsersWorkloadsDecide(t *testing.T) {
 	for name, c := range map[string]struct{ rows, want string }{
 		"the highest thread count": {"a 1 rwmutex=9 epoch=1; a 2 rwmutex=1 epoch=2",
-			"Choose epoch: it has 2.00× the throughput of rwmutex on a at 2 threads on 2 CPUs.|!At worst|!leaves out|" +
-				"Outside the ranking, epoch has 0.11× (±0%) the throughput of rwmutex (a, 1 thread)."},
+			"Choose epoch: it has 2.00× the throughput of rwmutex on a at 2 threads on 2 CPUs.|!At worst in|!leaves out|" +
+				"At worst outside the ranking, epoch has 0.11× (±0%) the throughput of rwmutex (a, 1 thread)."},
 		"each number of workers": {"mix/workers=8 8 rwmutex=1 epoch=1; mix/reads=9 2 rwmutex=1 epoch=4",
 			"2.00× the throughput of rwmutex on mix/workers=8 and mix/reads=9 at 8 and 2 threads|" +
 				"At worst in the ranking, epoch has 1.00× the throughput of rwmutex (mix/workers=8, 8 workers)."},

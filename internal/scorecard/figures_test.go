@@ -119,11 +119,17 @@ func TestANoisyTieIsNoTie(t *testing.T) {
 	r.Facts.Duration = 6
 	says(t, answer(r), "Choose epoch, but this run cannot tell which is fastest: epoch-tsc has 1.00× (0.20–5.00)|! tie|"+
 		"Telling epoch and epoch-tsc apart needs about -duration 54m -slices 12730.")
-	r.Facts.Duration, r.Finished = 0, r.Started.Add(2*time.Minute) // as from an older release
+	r.Facts.Duration, r.Finished = 0, r.Started.Add(3*time.Minute) // as from an older release
+	r.Endurance = []result.Endurance{{Variant: "epoch", Seconds: 60}}
 	says(t, answer(r), "-duration 1061m")
 	says(t, answer(namedRun("a 2 rwmutex=1 sharded=0.1,1,10")), "No winner, as this run cannot tell|! tie")
 	says(t, answer(namedRun("a 2 rwmutex=1 sharded=0.9,1,1.1")), "No winner: |rwmutex and sharded tie.|!cannot tell")
 	says(t, answer(namedRun("a 2 hekaton=20 rwmutex=1 sharded=0.1,1,10")), "This run cannot tell the others apart.")
+	r = ownMixRun("ycsb-a/hold=1s 2 rwmutex=1 sharded=0.2,1,5", "")
+	for i := range r.Rows {
+		r.Rows[i].Metrics = []result.Metric{{Name: verdict.HeapGrowth, Value: 5}}
+	}
+	says(t, answer(r), "No winner: a reader that|This run cannot tell rwmutex and sharded apart|! tie")
 	says(t, answer(namedRun("a 2 rwmutex=0.1 epoch=1 epoch-tsc=0.2,1.05,5")), "Choose epoch: |!cannot tell|! tie")
 	says(t, answer(namedRun("a 2 hekaton=20 rwmutex=1 sharded=1")), "The others all tie.")
 }

@@ -49,14 +49,17 @@ func opening(v *verdict.Verdict, condition string, first func(string) string) st
 	case outcome == verdict.FewSamples:
 		return v.Leader.Variant + " leads" + condition
 	case outcome == verdict.AllTie:
-		return first("No winner") + when(v.CannotTell, ", as this run cannot tell which is fastest")
+		return first("No winner") + when(opensWithDoubt(v), ", as this run cannot tell which is fastest")
 	case outcome == verdict.OneLeft && !v.Timestamps:
 		return first("Only ") + v.Leader.Variant + " is left to choose"
 	}
 	return first("Choose ") + format.List(v.Choice.Chosen, "or") + condition +
 		when(v.Choice.Outcome == verdict.OneLeft, " (no other such design is left in this run)") +
-		when(v.CannotTell, ", but this run cannot tell which is fastest")
+		when(opensWithDoubt(v), ", but this run cannot tell which is fastest")
 }
+
+// opensWithDoubt reports whether the opening says that the run cannot tell. It does not if memory follows it.
+func opensWithDoubt(v *verdict.Verdict) bool { return v.CannotTell && v.Reader == nil }
 
 // speedup returns a clause with the gain of the challenger, which must have one.
 func speedup(v *verdict.Verdict, interval bool) string {
@@ -90,7 +93,7 @@ func gain(v *verdict.Verdict) string {
 		ties := v.Challenger.Tied && v.Line(v.Baseline).Tied
 		w := v.WithWork
 		interval, isRange := format.Interval(w.Median, w.Lo, w.Hi, summary.Factor)
-		figure := when(w.Unreliable, "?") + summary.Factor(w.Median) + when(isRange, ", ") + interval
+		figure := when(w.Unreliable, "?") + summary.Factor(w.Median) + when(isRange, "×, ") + interval
 		return text + ", " + cmp.Or(when(ties, "and"), "but") + " no clear lead (" + figure + ")" + work
 	}
 	return text + when(v.WithWork != nil, ", and "+times(v.WithWork, true)+work)

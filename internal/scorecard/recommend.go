@@ -72,7 +72,7 @@ func imprecision(v *verdict.Verdict) string {
 	if len(v.Named) > 0 && v.Repeat.Rounds > mostRounds {
 		flags += fmt.Sprint(" -slices ", v.Repeat.Rounds)
 	}
-	if v.CannotTell {
+	if opensWithDoubt(v) {
 		return "Telling " + and(tied(v)) + " apart needs about " + flags + "."
 	}
 	return "This run cannot tell " + and(tied(v)) + " apart; " + flags + " should."
@@ -192,7 +192,7 @@ func worstCase(v *verdict.Verdict) string {
 		return fmt.Sprintf("At worst in the %s, %s has %s%s.", cmp.Or(when(onlyStore, "store"), "ranking"), f.Of,
 			loss(f, "the throughput of", false), when(outside != "", "; elsewhere "+outside))
 	case outside != "":
-		return "Outside the ranking, " + v.Outside.Of + " has " + outside + "."
+		return "At worst outside the ranking, " + v.Outside.Of + " has " + outside + "."
 	}
 	return ""
 }

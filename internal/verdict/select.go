@@ -28,8 +28,11 @@ func Selected(r *result.Run) *result.Run {
 }
 
 // LagInDoubt reports whether a variant's lag is from an older release that may have counted gaps between its xids.
-// The endurance runs of those releases counted transactions for a variant with only sessions.
+// The endurance runs of those releases counted transactions for a variant with only sessions. Their lags are also far
+// longer than the blocks of xids that epoch reserves.
 func LagInDoubt(r *result.Run, variant string, endurance bool) bool {
 	d := r.Designs.Of(variant)
-	return !r.About().CountsLag && (d.SessionsOnly && !endurance || !d.SessionsOnly && d.Source != "")
+	unknownXids := d.Source != "" && !d.SessionsOnly
+	knownGaps := d.SessionsOnly || r.AboutVariant(variant).Family == "epoch"
+	return !r.About().CountsLag && (unknownXids || knownGaps && !endurance)
 }

@@ -3,7 +3,6 @@ package verdict
 import (
 	"cmp"
 	"math"
-	"time"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
@@ -24,8 +23,11 @@ func (d *decider) judgeTies() {
 	}
 	if factor > 0 {
 		d.CannotTell = d.CannotTell || d.Choice.Outcome == AllTie
-		// An older run has no planned duration, and the time that it took is an upper bound.
-		seconds := cmp.Or(d.facts.Duration, max(d.Run.Finished.Sub(d.Run.Started), time.Minute).Seconds())
+		took := d.Run.Finished.Sub(d.Run.Started).Seconds() // an older run has no planned duration
+		for _, e := range d.Run.Endurance {
+			took -= e.Seconds
+		}
+		seconds := cmp.Or(d.facts.Duration, max(took, 10))
 		d.Repeat = &Repeat{int(math.Ceil(factor * seconds / 60)), int(factor * float64(d.Choice.Rounds))}
 	}
 }

@@ -63,6 +63,7 @@ func TestNoOutputChangesAFigure(t *testing.T) {
 	kinds := map[string]bool{}
 	for seed := range testsize.Pick(20, 500) {
 		r := scorecardtest.Random(uint64(seed), verdict.Finalists)
+		r.Facts.Baseline = r.Rows[0].Variant
 		r.Facts.OwnVariants = true // or else a selection adds the lines that their default variant stands for
 		all := verdict.Variants(r)
 		shown := slices.Delete(slices.Clone(all), seed%len(all), seed%len(all)+1)
@@ -76,7 +77,9 @@ func TestNoOutputChangesAFigure(t *testing.T) {
 		const ratio, value = "stage workload variant threads baseline ratio ratio_low", "stage variant threads median"
 		rows := figuresInCSV(t, r, strings.Fields(ratio)...)
 		for _, row := range figuresInCSV(t, part, strings.Fields(ratio)...) {
-			if !slices.Contains(rows, row) || strings.Split(row, " ")[2] == all[seed%len(all)] {
+			cells := strings.Split(row, " ")
+			sameDivisor := cells[4] == r.Facts.Baseline || cells[0] == "verdict" // a stage may lack the baseline
+			if sameDivisor && !slices.Contains(rows, row) || cells[2] == all[seed%len(all)] {
 				t.Fatalf("seed %d: with only %v, the table has %q", seed, shown, row)
 			}
 		}

@@ -41,7 +41,11 @@ func (c *record) noteIf(applies bool, note string) {
 }
 
 // records returns those of all stages, in the order of a run. The memory of a long reader comes first.
-func records(r *result.Run) []record {
+func records(whole *result.Run) []record {
+	r := whole
+	if facts := whole.About(); facts.Shown != nil { // the ratio of a case needs only the baseline beside its variant
+		r = verdict.Selected(verdict.Showing(whole, append(slices.Clip(facts.Shown), facts.Baseline)))
+	}
 	list := slices.Concat(memory(r), checks(r), endurance(r), throughputs("workloads", r), responses("responses", r))
 	for _, stage := range result.StoreStages() {
 		if stage.Responses {
@@ -50,8 +54,8 @@ func records(r *result.Run) []record {
 			list = append(list, throughputs(stage.Name, stage.Of(r))...)
 		}
 	}
-	list = slices.Concat(list, unmeasured(r), standings(verdict.Decide(r)))
-	list = slices.DeleteFunc(list, func(c record) bool { return verdict.Hidden(r, c.variant) })
+	list = slices.Concat(list, unmeasured(r), standings(verdict.Decide(whole)))
+	list = slices.DeleteFunc(list, func(c record) bool { return verdict.Hidden(whole, c.variant) })
 	failed, facts := verdict.Failed(r), r.About()
 	for i := range list {
 		c := &list[i]

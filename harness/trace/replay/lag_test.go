@@ -13,8 +13,10 @@ func TestLagCountsTransactionsOnEveryDesign(t *testing.T) {
 	const writes = 1000
 	tr := &trace.Trace{Sessions: []string{"reader", "writer"}, Objects: []trace.Object{{Table: "t"}},
 		Ops: []trace.Op{{Kind: trace.Begin, Isolation: trace.RepeatableRead}, {Kind: trace.Snapshot}}}
-	for i := range uint32(writes) {
-		tr.Ops = append(tr.Ops, trace.Op{Kind: trace.AllocateCommitted, Session: 1, Tx: i + 1})
+	for i := range uint32(writes / 2) { // every second one rolls back
+		tr.Ops = append(tr.Ops, trace.Op{Kind: trace.AllocateCommitted, Session: 1, Tx: 2*i + 1},
+			trace.Op{Kind: trace.Begin, Session: 1, Tx: 2*i + 2, Isolation: trace.RepeatableRead},
+			trace.Op{Kind: trace.Draw, Session: 1, Tx: 2*i + 2}, trace.Op{Kind: trace.Rollback, Session: 1, Tx: 2*i + 2})
 	}
 	tr.Ops = append(tr.Ops, trace.Op{Kind: trace.Read}, trace.Op{Kind: trace.Commit})
 	for _, v := range variants.SessionsOnly {

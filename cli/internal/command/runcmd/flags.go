@@ -55,7 +55,7 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: about five from 1 to the number of\n"+
 		"\tCPUs or the CPU quota; for selected workloads every power of two)")
 	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
-	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget for the samples; exceeded if their minimum takes longer\n\t(default: up to "+usualDuration.String()+", plus "+threadCountDuration.String()+" per -threads entry after the second;\n\twith -quick "+quickFullDuration.String()+", or "+quickDuration.String()+" for selected workloads;\n\twith -costs "+costsDuration.String()+", with both "+quickCostsDuration.String()+", with -pace "+pacedDuration.String()+")")
+	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget for the samples; exceeded if their minimum takes longer\n\t(default: about "+usualDuration.String()+", plus "+threadCountDuration.String()+" per -threads entry after the second;\n\twith -quick "+quickFullDuration.String()+", or "+quickDuration.String()+" for selected workloads;\n\twith -costs "+costsDuration.String()+", with both "+quickCostsDuration.String()+", with -pace "+pacedDuration.String()+")")
 	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for the workloads and the order of samples")
 	fs.BoolVar(&f.json, "json", false, "print the results as JSON instead of text")
