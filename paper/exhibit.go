@@ -149,7 +149,7 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 		}
 		key := in + " " + file
 		if e.charts[key] == nil {
-			if chart.Kind == "sweep" { // as xbench plot draws it into a single file
+			if chart.Kind == "sweep" || in == "predicted-shards" { // as xbench plot draws it into a single file
 				chart, _ = chart.Slide()
 			}
 			svg, err := chart.Encode("svg")

@@ -100,13 +100,13 @@ func (e *engine) reach(c *call, _ style) (value, error) {
 		}
 		on.Curves = append(on.Curves, curves[i])
 	}
-	words := strings.Split(scaling.Answer([]scaling.Machine{on}), " ")
+	words := strings.Split(scaling.Answer(on), " ")
 	for i, word := range words {
 		if name := strings.TrimSuffix(word, ","); slices.Contains(names, name) {
 			words[i] = format.Code(name) + word[len(name):]
 		}
 	}
-	return textValue(strings.Join(words, " ")+" The simulated machine is "+format.Code(on.Machine.Name)+".", f.path), nil
+	return textValue(strings.Join(words, " "), f.path), nil
 }
 
 // bestRate returns the highest rate among VARIANT,...@CORES.

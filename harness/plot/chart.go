@@ -50,7 +50,8 @@ type Chart struct {
 	namedAsLinear   bool       // if [Select] is asked for a scale, only the logarithmic plot gets a suffix
 	panels          []panel
 	columns         int
-	slideDPI        int // or 0 if it is no slide
+	slideDPI        int    // or 0 if it is no slide
+	asSlide         *Chart // if not nil, what a slide shows instead
 }
 
 // A figure is what the points of a chart are the values of.

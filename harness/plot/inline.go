@@ -121,7 +121,7 @@ type inline struct {
 func (in *inline) pens(l line) pens {
 	s, label := seriesOf(l.name, l.look), "--ink"
 	if l.minor {
-		s.Color, label = fmt.Sprintf("color-mix(in srgb,%s %d%%,transparent)", s.Color, minorPercent), "--faint"
+		s.Color, label = mixed(s.Color, minorPercent), "--faint"
 	}
 	return pens{
 		series: in.standIn(s.Color),
@@ -129,6 +129,11 @@ func (in *inline) pens(l line) pens {
 		leader: in.standIn("var(--label-" + s.ID + ",var(--pale))"),
 		hollow: in.standIn("var(--hollow-" + s.ID + ",var(--paper))"),
 	}
+}
+
+// mixed returns a CSS colour at a percentage of its strength.
+func mixed(colour string, percent int) string {
+	return fmt.Sprintf("color-mix(in srgb,%s %d%%,transparent)", colour, percent)
 }
 
 func (in *inline) standIn(expression string) color.RGBA {

@@ -2,6 +2,7 @@ package plot
 
 import (
 	"fmt"
+	"image/color"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,7 +34,7 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 			title:    curves[0].Workload + ": predicted throughput",
 			subtitle: "PREDICTED, not measured: million " + curves[0].Unit + "s per second; higher is better",
 			caption: []string{
-				"Hatching marks the error band.", strings.Join(f.PredictionCaveats(), " ") + " " + p.Describe(),
+				"Shading marks the error band.", strings.Join(f.PredictionCaveats(), " ") + " " + p.Describe(),
 			},
 			xLabel: "cores", yLabel: "predicted million per second", xLog: true,
 			xText:     func(x float64) string { return strconv.Itoa(int(x)) },
@@ -50,21 +51,27 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 			gaps = c.addMachines(machines, looks)
 		}
 		if curves[0].Work > 0 {
-			c.title = strings.TrimSuffix(scaling.Answer(machines), ".")
-			gaps = slices.Insert(gaps, 0, scaling.Scope(machines))
+			gaps = slices.Insert(gaps, 0, scaling.UpperLimit)
 		}
 		if len(gaps) > 0 { // a reader must not miss why a curve ends early
 			c.subtitle += ". " + strings.TrimSuffix(strings.Join(gaps, " "), ".")
 		}
-		most, labelled := float64(evidence.Longest(curves).Last().Cores), 0.0
-		for _, x := range xsOf(c.panels...) {
-			if x == most || x >= 1.4*labelled && 1.4*x <= most { // closer labels would collide
-				c.xTicks, labelled = append(c.xTicks, gonum.Tick{Value: x, Label: c.xText(x)}), x
-			}
-		}
+		c.tickCores(evidence.Longest(curves).Last().Cores)
+		c.asSlide = predictedSlide(*c, f, looks)
 		charts = append(charts, c)
 	}
 	return charts
+}
+
+// tickCores labels the numbers of cores up to most.
+func (c *Chart) tickCores(most int) {
+	labelled := 0.0
+	c.xTicks = nil
+	for _, x := range xsOf(c.panels...) {
+		if x == float64(most) || x >= 1.4*labelled && 1.4*x <= float64(most) { // closer labels would collide
+			c.xTicks, labelled = append(c.xTicks, gonum.Tick{Value: x, Label: c.xText(x)}), x
+		}
+	}
 }
 
 // addMachines gives each machine a panel. It returns a sentence for each reason why a curve ends early.
@@ -108,27 +115,19 @@ func (c *Chart) Points() string {
 }
 
 // predictions draws lines so that they cannot be taken for measurements: without markers
-// or whiskers, over a hatched band.
+// or whiskers, over a shaded band.
 func (pn plotter) predictions(c draw.Canvas, toX, toY func(float64) vg.Length) {
-	const spacing = 6 // between the strokes of one band
-	for i, l := range pn.lines {
-		var hatch vg.Path
-		stroke := func(x, lo, hi vg.Length) {
-			hatch.Move(vg.Point{X: x, Y: lo})
-			hatch.Line(vg.Point{X: x, Y: hi})
+	for _, l := range pn.lines {
+		var upper, lower []vg.Point
+		for _, pt := range l.points {
+			upper = append(upper, vg.Point{X: toX(pt.x), Y: toY(pt.hi)})
+			lower = append(lower, vg.Point{X: toX(pt.x), Y: toY(pt.lo)})
 		}
-		for j, b := range l.points[1:] {
-			a := l.points[j]
-			left, right := toX(a.x), toX(b.x)
-			for x := left + spacing*vg.Length(i)/vg.Length(len(pn.lines)); x < right; x += spacing {
-				between := func(from, to float64) vg.Length { return toY(from) + (toY(to)-toY(from))*(x-left)/(right-left) }
-				stroke(x, between(a.lo, b.lo), between(a.hi, b.hi))
-			}
+		if slices.Reverse(lower); len(l.points) > 1 {
+			c.FillPolygon(pn.shade(l), append(upper, lower...))
+		} else {
+			c.StrokeLines(draw.LineStyle{Color: pn.shade(l), Width: 2 * radius}, append(upper, lower...))
 		}
-		last := l.points[len(l.points)-1]
-		stroke(toX(last.x), toY(last.lo), toY(last.hi))
-		c.SetLineStyle(draw.LineStyle{Color: pn.pens(l).series, Width: vg.Points(0.25)})
-		c.Stroke(hatch)
 	}
 	at := func(_ int, pt point) vg.Point { return vg.Point{X: toX(pt.x), Y: toY(pt.y)} }
 	for _, l := range pn.lines {
@@ -148,6 +147,15 @@ func (pn plotter) predictions(c draw.Canvas, toX, toY func(float64) vg.Length) {
 		c.StrokeLines(pn.predictedStyle(l), path)
 	}
 	pn.label(c, at)
+}
+
+// shade returns the translucent colour of a band. The more bands can overlap, the lighter each is.
+func (pn plotter) shade(l line) color.Color {
+	percent := min(12, 1+36/len(pn.lines))
+	if pn.in != nil {
+		return pn.in.standIn(mixed(seriesOf(l.name, l.look).Color, percent))
+	}
+	return color.NRGBA{l.look.color.R, l.look.color.G, l.look.color.B, uint8(255 * percent / 100)}
 }
 
 func (pn plotter) predictedStyle(l line) draw.LineStyle {

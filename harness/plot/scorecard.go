@@ -15,11 +15,14 @@ func speedups(over string) figure {
 	return figure{text: func(y float64) string { return plain(y) + "×" }, name: "speed-up over " + over, fixed: true, order: 1, rules: []rule{{1, over}}}
 }
 
-// scorecard draws the short table: each variant's deciding figure over that of the baseline. It needs two variants.
+// scorecard draws the short table: each variant's deciding figure over that of the baseline. It needs two variants,
+// or one in several modes.
 func (d *drawing) scorecard() []*Chart {
 	v := d.verdict().Focus()
 	if v == nil {
 		return nil
+	} else if len(v.Changes) > 0 {
+		return d.modes(v)
 	}
 	c := &Chart{
 		Name: "scorecard", title: "Speed-up over " + v.Baseline, subtitle: "throughput ratio; higher is better",
@@ -52,6 +55,23 @@ func (d *drawing) scorecard() []*Chart {
 	if len(absent) > 0 {
 		c.caveat(format.List(verdict.Names(absent), "and") + " did not run these workloads in full.")
 	}
+	return c.dotted("figure")
+}
+
+// modes draws the throughput of the only variant in each mode.
+func (d *drawing) modes(v *verdict.Verdict) []*Chart {
+	variant, counted := v.Lines[0].Variant, "million "+unit(v.Modes[0].Row)+"s per second"
+	c := &Chart{
+		Name: "scorecard", title: "Throughput of " + variant + " by mode", subtitle: counted + "; higher is better",
+		yLabel: counted, grouped: true, bars: largeBars, figure: figure{text: plain, name: counted, fixed: true, order: 1},
+	}
+	for _, m := range v.Modes {
+		const mega = 1e6
+		c.dot("", counted, m.Row.Mode(), d.looks[variant],
+			point{y: m.Rate.Median / mega, lo: m.Rate.Lo / mega, hi: m.Rate.Hi / mega, hollow: m.Unreliable})
+	}
+	d.caption(c, "Medians; whiskers: 95 % confidence interval, or the range with fewer than 6 samples.")
+	c.closing = scorecard.Headline(v)
 	return c.dotted("figure")
 }
 

@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"cmp"
 	"slices"
 
 	"gonum.org/v1/plot/vg"
@@ -14,12 +15,13 @@ const (
 )
 
 // Slide returns the chart in the format 16:9, with the largest text that leaves room for its data. legible
-// is false if the chart shows so much that its labels are too small for a projector.
+// is false if the chart shows so much that its labels are too small for a projector. The slide of a prediction has one
+// machine, and of many variants only the three main designs and the user's.
 func (c *Chart) Slide() (slide *Chart, legible bool) {
-	s := *c
+	s := *cmp.Or(c.asSlide, c)
 	for s.slideDPI = largestDPI; ; s.slideDPI -= max(s.slideDPI/30, 1) {
-		for rows := 1; rows*rows <= max(len(c.panels), 1); rows++ {
-			if s.columns = (len(c.panels) + rows - 1) / rows; s.fitsSlide() || s.slideDPI == 1 {
+		for rows := 1; rows*rows <= max(len(s.panels), 1); rows++ {
+			if s.columns = (len(s.panels) + rows - 1) / rows; s.fitsSlide() || s.slideDPI == 1 {
 				return &s, s.slideDPI >= legibleDPI
 			}
 		}

@@ -120,8 +120,12 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []verdict.Sweep, samples string,
 			}
 			values := []string{p.Value}
 			pt.lone = n == 1
-			if counts = append(counts, n); p.Value == "" {
+			if counts = append(counts, n); p.Value == "" && !x.words {
 				values, level = w.Values(), " A variant without the parameter was measured once, and is drawn at every value."
+			}
+			if x.words {
+				c.dot(title, c.figure.name, barName(w, p), looks[p.Line], pt)
+				continue
 			}
 			l := c.line(title, p.Line, looks[p.Line])
 			for _, value := range values {
@@ -133,6 +137,14 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []verdict.Sweep, samples string,
 	if len(counts) == 0 {
 		return nil
 	}
+	if x.words { // a line would suggest values in between
+		c.grouped, c.bars, c.figure.log, c.figure.fixed = true, largeBars, false, true
+		if len(c.panels) > 1 {
+			c.bars = smallBars
+		}
+		d.caption(c, medianOf(slices.Min(counts), slices.Max(counts), samples)+conflicts(sweeps))
+		return c.dotted("figure")
+	}
 	c.xLabel, c.xLog, c.keyed = cmp.Or(sweeps[0].About, sweeps[0].Key), x.log, true
 	c.arrange()
 	c.logIfSpread(threads)
@@ -142,6 +154,14 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []verdict.Sweep, samples string,
 		c.caveat(scorecard.CPULimit(verdict.BusyCPUs(d.run, threads)))
 	}
 	return []*Chart{c}
+}
+
+// barName names a point with its value.
+func barName(w verdict.Sweep, p verdict.Point) string {
+	if p.Value == "" {
+		return p.Line
+	}
+	return p.Line + ", " + w.Key + "=" + p.Value
 }
 
 // lineLooks returns the looks of lines that may join several variants.

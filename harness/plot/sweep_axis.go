@@ -14,11 +14,12 @@ type valueAxis struct {
 	values []string
 	places []float64
 	log    bool
+	words  bool // the values are categories, and have no places
 	note   string
 }
 
 // newValueAxis is logarithmic for positive numbers with a wide range, and linear for other numbers. It spaces the
-// values evenly if they are words, or if two numbers would be too close for their labels.
+// values evenly if two would be too close for their labels.
 func newValueAxis(sweeps []verdict.Sweep) (a valueAxis) {
 	for _, w := range sweeps {
 		a.values = append(a.values, w.Values()...)
@@ -33,6 +34,9 @@ func newValueAxis(sweeps []verdict.Sweep) (a valueAxis) {
 		return cmp.Or(cmp.Compare(number(v), number(w)), cmp.Compare(v, w))
 	})
 	a.values = slices.Compact(a.values)
+	if a.words = !numbers; a.words {
+		return a
+	}
 	for _, value := range a.values {
 		a.places = append(a.places, number(value))
 	}
@@ -46,10 +50,8 @@ func newValueAxis(sweeps []verdict.Sweep) (a valueAxis) {
 		}
 		crowded = crowded || !(gap >= tickRoom(len(sweeps)))
 	}
-	if numbers && crowded {
+	if crowded {
 		a.note = " The x axis is not to scale."
-	}
-	if !numbers || crowded {
 		for i := range a.places {
 			a.places[i], a.log = float64(i), false
 		}

@@ -47,7 +47,7 @@ func (m *model) recommend(r *Report, only []string) {
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return slices.Contains(s.Variants, v) })
 	}
 	r.Answer = literals(sentences)
-	r.Caveats = literals(slices.Concat(caveats, m.designs().Notes(unlabelled), m.otherObjections()))
+	r.Caveats = literals(slices.Concat(m.predictedAnswer(), caveats, m.designs().Notes(unlabelled), m.otherObjections()))
 	if len(m.runs) > 1 {
 		main := m.runs[0]
 		r.Caveats = append(r.Caveats, literal("Based on the run of "+main.Started.UTC().Format(time.DateTime)+" UTC, the most complete of "+strconv.Itoa(len(m.runs))+" runs."))

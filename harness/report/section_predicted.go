@@ -30,6 +30,21 @@ func (m *model) predicted() *Section {
 	return s
 }
 
+// predictedAnswer returns the first sentence of the newest prediction, or nothing. It prefers a workload with work.
+func (m *model) predictedAnswer() []string {
+	f := m.newest(evidence.KindPrediction)
+	if f == nil {
+		return nil
+	}
+	f = validatedPart(f)
+	curves := f.Prediction.Curves
+	if len(curves) == 0 {
+		return nil
+	}
+	at := max(slices.IndexFunc(curves, func(c evidence.Curve) bool { return c.Work > 0 }), 0)
+	return []string{scaling.Answer(scaling.Lead(f, curves[at].Workload)) + " " + scaling.UpperLimit}
+}
+
 // validatedPart ends the curves of a file that does not say where its model holds. That model
 // held for two threads, and failed for locks on many cores.
 func validatedPart(f *evidence.File) *evidence.File {
@@ -70,9 +85,8 @@ func (m *model) curves(s *Section, f *evidence.File) {
 		m.drawn++
 		s.add(Heading{fmt.Sprint("predicted-", i+1), curves[0].Workload})
 		machines := scaling.Machines(p, curves[0].Workload)
-		if curves[0].Work > 0 {
-			s.say(literal(scaling.Answer(machines) + " " + scaling.Scope(machines)))
-		} else if x, ok := p.Crossover(curves); ok {
+		s.say(literal(scaling.Answer(scaling.Lead(f, curves[0].Workload)) + " " + scaling.Scope))
+		if x, ok := p.Crossover(curves); ok && curves[0].Work == 0 {
 			s.say(Text(x.Sentence(format.Code)))
 		}
 		for _, sentence := range p.Gaps(curves[0].Workload) {

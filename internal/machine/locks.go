@@ -12,6 +12,7 @@ type Mutex struct {
 	At    Place
 	state mutexState
 	sleep Semaphore
+	owner *Core // that locked it last
 }
 
 type mutexState struct {
@@ -41,11 +42,23 @@ func (m *Mutex) TryLock(c *Core) bool {
 	old := m.load(c)
 	next := old
 	next.locked = true
-	return !old.locked && !old.starving && m.swap(c, old, next)
+	taken := !old.locked && !old.starving && m.swap(c, old, next)
+	if taken {
+		m.owner = c
+	}
+	return taken
 }
 
 // Lock waits for the lock.
 func (m *Mutex) Lock(c *Core) {
+	if w := c.m.window; m.state.locked && m.owner == c && w.from <= c.now && c.now < w.to {
+		c.m.handOvers++
+	}
+	m.acquire(c)
+	m.owner = c
+}
+
+func (m *Mutex) acquire(c *Core) {
 	if m.swap(c, mutexState{}, mutexState{locked: true}) {
 		return
 	}

@@ -34,6 +34,7 @@ type Machine struct {
 	units, lateUnits float64
 	blocked          float64 // the time in the window that cores waited for locks
 	exclusive        float64 // acquisitions of locks in the window
+	handOvers        float64 // in the window; see Result
 	slept            bool    // some thread has
 	inspect          func()  // for the next core that resumes, which then yields again
 	short            bool
@@ -62,6 +63,9 @@ type Result struct {
 	Blocked float64 `json:"blocked"`
 	// Exclusive is the rate per second of all write locks. A yield counts, since it takes the scheduler's lock.
 	Exclusive float64 `json:"exclusive"`
+
+	// HandOvers is the rate per second at which a thread locks a Mutex that it holds, to sleep until another unlocks it.
+	HandOvers float64 `json:"hand_overs"`
 
 	// Work and Readings of the time stamp counter are per unit, over the whole simulation.
 	Work     Work    `json:"work"`
@@ -168,6 +172,7 @@ func (m *Machine) Run(limits Limits, step func(*Core) (units int)) (Result, erro
 	r := Result{Units: m.units, Time: m.window.to - m.window.from, Short: m.short, Work: m.work, Readings: m.readings / float64(max(total, 1))}
 	if r.Units > 0 {
 		r.Blocked, r.Exclusive = m.blocked/r.Time/float64(len(m.cores)), m.exclusive/r.Time*1e9
+		r.HandOvers = m.handOvers / r.Time * 1e9
 		r.Late = m.lateUnits / (m.late.to - m.late.from) / (r.Units / r.Time)
 	}
 	for _, figure := range r.Work.Fields() {

@@ -1,75 +1,128 @@
 package scaling
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/format"
+	"xidlab/internal/parameter"
 )
 
-// Answer says how far each variant scales, in one sentence. The workload must have work.
-func Answer(machines []Machine) string {
-	var outcomes, clauses []string
-	alike := map[string][]string{}
-	for _, c := range machines[0].Curves {
-		text := reachOf(c.Variant, machines).words("", len(machines))
-		if alike[text] = append(alike[text], c.Variant); len(alike[text]) == 1 {
-			outcomes = append(outcomes, text)
-		}
+// Answer is the first sentence of a prediction.
+func Answer(m Machine) string {
+	return format.Line("Predicted " + Conditions(m) + ": " + Finding(m) + ".")
+}
+
+// Finding says how far each curve of m scales. If all are settings of one design, it compares them instead.
+func Finding(m Machine) string { return cmp.Or(comparison(m), outcomes(m)) }
+
+// Conditions names the workload and the machine, as in "at 20 µs with 256 idle transactions on graviton2".
+func Conditions(m Machine) string {
+	c := m.Curves[0]
+	if c.Work == 0 {
+		return "for " + c.Workload + " on " + m.Machine.Name
 	}
-	for _, text := range outcomes {
-		names := alike[text]
+	x, unit := format.Duration(float64(c.Work))
+	_, text := parameter.Cut(c.Workload, "active")
+	idle := ""
+	if n, _ := parameter.Number(text); n > 0 {
+		idle = " with " + format.Plural(int(n), "idle transaction")
+	}
+	return fmt.Sprintf("at %.4g %s%s on %s", x, unit, idle, m.Machine.Name)
+}
+
+// comparison relates the fastest to the slowest setting of one design, among those that reach the most cores. It
+// returns "" for several designs, or if no two curves get that far.
+func comparison(m Machine) string {
+	cores := evidence.Longest(m.Curves).Last().Cores
+	ends := slices.DeleteFunc(slices.Clone(m.Curves), func(c evidence.Curve) bool { return c.Last().Cores < cores })
+	design := parameter.Base(m.Curves[0].Variant)
+	if len(ends) < 2 || slices.ContainsFunc(m.Curves, func(c evidence.Curve) bool { return parameter.Base(c.Variant) != design }) {
+		return ""
+	}
+	byRate := func(a, b evidence.Curve) int { return cmp.Compare(b.Last().Rate, a.Last().Rate) }
+	slices.SortStableFunc(ends, byRate)
+	best, worst := ends[0], ends[len(ends)-1]
+	verb, remark := " has ", doubt(best.Last(), worst.Last())
+	if best.Last().Low <= worst.Last().High {
+		remark += ", but their error bands overlap"
+	}
+	if len(ends) > 2 {
+		verb = " is fastest, with "
+	}
+	return "with " + format.Plural(cores, "core") + ", " + best.Variant + verb +
+		format.Significant(best.Last().Rate/worst.Last().Rate, 2) + "× the throughput of " + worst.Variant + remark
+}
+
+// outcomes joins the variants that scale alike.
+func outcomes(m Machine) string {
+	var clauses []string
+	for i, c := range m.Curves {
+		alike := func(other evidence.Curve) bool { return m.outcome(other, "") == m.outcome(c, "") }
+		if slices.IndexFunc(m.Curves, alike) < i {
+			continue
+		}
+		var names []string
+		for _, other := range m.Curves {
+			if alike(other) {
+				names = append(names, other.Variant)
+			}
+		}
+		s := ""
 		if len(names) == 1 {
-			text = reachOf(names[0], machines).words("s", len(machines))
+			s = "s"
 		}
-		clauses = append(clauses, format.List(names, "and")+" "+text)
+		clauses = append(clauses, format.List(names, "and")+" "+m.outcome(c, s))
 	}
-	x, unit := format.Duration(float64(machines[0].Curves[0].Work))
-	return format.Line(fmt.Sprintf("Predicted at %.4g %s: %s.", x, unit, strings.Join(clauses, "; ")))
+	var none []string
+	for _, w := range m.Withheld {
+		hasCurve := func(c evidence.Curve) bool { return c.Variant == w.Variant && c.Workload == w.Workload }
+		if w.Workload == m.Curves[0].Workload && !slices.ContainsFunc(m.Prediction.Curves, hasCurve) {
+			none = append(none, w.Variant)
+		}
+	}
+	if none != nil {
+		clauses = append(clauses, "there is no figure for "+format.List(none, "or"))
+	}
+	return strings.Join(clauses, "; ")
 }
 
-// words completes a sentence about some variants, which ran on so many machines. s ends the verbs.
-func (r reach) words(s string, machines int) string {
-	on := func(names ...string) string {
-		if len(names) == machines {
-			return ""
-		}
-		return " on " + format.List(names, "and")
-	}
-	stops := "stop" + s + " scaling at "
-	if r.from < r.to {
-		stops += fmt.Sprint(r.from, " to ")
-	}
-	if stops += format.Plural(r.to, "core") + on(r.stopsOn...); r.unsteady {
-		stops += " (unsteady)"
-	}
-	scales := "scale" + s + " to " + format.Plural(r.scales, "core")
-	if r.scales > r.to {
-		stops += ", but " + scales + on(r.scalesOn)
-	}
-	busy := "get" + s + " no figure beyond " + format.Plural(r.busy, "core") + on(r.busyOn)
+// outcome completes a sentence about the variant of c. s ends the verb.
+func (m Machine) outcome(c evidence.Curve, s string) string {
+	first, last, at := c.Points[0], c.Last(), stop(c.Points)
+	cores := func(p evidence.Point) string { return format.Plural(p.Cores, "core") }
 	switch {
-	case 0 < r.busy && r.busy < r.from:
-		return stops + ", and " + busy
-	case r.from > 0:
-		return stops
-	case r.busy > 0:
-		return busy
-	case r.scales > 1:
-		return scales
+	case m.Remark(c) != "":
+		return "get" + s + " only hypothetical figures"
+	case at >= 0 && keepsPace(first, c.Points[at]):
+		p, next, between := c.Points[at], c.Points[at+1], ""
+		if next.Cores > 2*p.Cores { // it may stop anywhere in such a step
+			p, between = next, fmt.Sprint(p.Cores, " to ")
+		}
+		return "stop" + s + " scaling at " + between + cores(p) + doubt(c.Points[at], next)
+	case !keepsPace(first, last):
+		peak := slices.MaxFunc(c.Points, func(a, b evidence.Point) int { return cmp.Compare(a.Rate, b.Rate) })
+		return "gain" + s + " only " + format.Significant(peak.Rate/first.Rate, 2) + "× from " +
+			fmt.Sprint(first.Cores, " to ") + cores(peak) + doubt(first, peak)
+	case m.endsEarly(c.Variant) || len(c.Points) == 1:
+		return "get" + s + " no figure beyond " + cores(last)
 	}
-	return "get" + s + " no answer"
+	return "scale" + s + " to " + cores(last) + doubt(first, last)
 }
 
-// Scope returns the sentences that belong to each [Answer].
-func Scope(machines []Machine) string {
-	var names []string
-	for _, m := range machines {
-		names = append(names, m.Machine.Name+" up to "+format.Plural(evidence.Longest(m.Curves).Last().Cores, "core"))
+// doubt marks a claim that rests on a figure which did not settle.
+func doubt(a, b evidence.Point) string {
+	if a.Unsteady || b.Unsteady {
+		return " (unsteady)"
 	}
-	return format.Line(fmt.Sprintf("This is simulated for %s on %s. "+
-		"Scaling stops where twice the cores give under %v× the throughput. "+
-		"The rest of your engine is assumed to scale perfectly, so any gain is an upper limit.",
-		machines[0].Curves[0].Workload, format.List(names, "and"), 2*leastShare))
+	return ""
 }
+
+// Scope has the sentences that belong to each [Answer].
+const Scope = "A design stops scaling where no further cores give 1.5× the throughput. " + UpperLimit
+
+// UpperLimit is the part of [Scope] that a slide has too.
+const UpperLimit = "The rest of your engine is assumed to scale perfectly, so any gain is an upper limit."

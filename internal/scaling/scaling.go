@@ -2,10 +2,10 @@
 package scaling
 
 import (
-	"cmp"
 	"slices"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/parameter"
 )
 
 // Machines returns p and then its other machines, as far as they have curves for the workload.
@@ -26,65 +26,53 @@ type Machine struct {
 	Curves []evidence.Curve
 }
 
-// leastShare is the share of its rate that each core must keep. So twice the cores must give 1.5 times the rate.
-const leastShare = 0.75
+// fewCurves is the most that a sentence or a slide has room for. A prediction of all variants has more.
+const fewCurves = 8
 
-// A reach says how far a variant scales, over all machines. A number of cores is 0 if no machine has that outcome.
-type reach struct {
-	from, to int      // the range of cores in which it stops
-	stopsOn  []string // the machines on which it does
-	unsteady bool     // a figure that decides this did not settle
-
-	busy   int // the fewest cores beyond which its locks are too busy for the model
-	busyOn string
-
-	scales   int // the most cores up to which it scales without stopping
-	scalesOn string
-}
-
-// reachOf leaves out the machines that cannot run the variant.
-func reachOf(variant string, machines []Machine) (r reach) {
+// Lead returns what the first sentence and the slide show of a workload that has curves. If these are many, it keeps
+// those of the three main designs and of the user's. It takes the machine on which the fewest figures are missing.
+func Lead(f *evidence.File, workload string) Machine {
+	machines := Machines(f.Prediction, workload)
+	many := len(machines[0].Curves) > fewCurves
+	minor := func(c evidence.Curve) bool {
+		main := slices.Contains([]string{"rwmutex", "sharded", "epoch"}, parameter.Base(c.Variant))
+		return many && !main && f.Designs.Of(c.Variant).Source == ""
+	}
+	lead, most := machines[0], 0
 	for _, m := range machines {
-		i := slices.IndexFunc(m.Curves, func(c evidence.Curve) bool { return c.Variant == variant })
-		if i < 0 || m.Curves[i].Hypothetical {
-			continue
+		m.Curves = slices.DeleteFunc(slices.Clone(m.Curves), minor)
+		points := 0
+		for _, c := range m.Curves {
+			points += len(c.Points)
 		}
-		c := m.Curves[i]
-		tooBusy := slices.ContainsFunc(m.Withheld, func(w evidence.Withheld) bool {
-			return w.Variant == variant && w.Workload == c.Workload && w.From <= m.Machine.Validated.Cores
-		})
-		if from, to, unsteady := stop(c.Points); from > 0 {
-			r.from, r.to = min(cmp.Or(r.from, from), from), max(r.to, to)
-			r.stopsOn, r.unsteady = append(r.stopsOn, m.Machine.Name), r.unsteady || unsteady
-			continue
-		}
-		if c.Last().Cores > r.scales {
-			r.scales, r.scalesOn = c.Last().Cores, m.Machine.Name
-		}
-		if tooBusy && (r.busy == 0 || c.Last().Cores < r.busy) {
-			r.busy, r.busyOn = c.Last().Cores, m.Machine.Name
+		if points > most {
+			lead, most = m, points
 		}
 	}
-	return r
+	return lead
 }
 
-// stop returns the cores of the last point that scales, or 0 if all do. If the next point has over twice as many, the
-// curve may stop anywhere up to that one. Each point is compared with one that has at most half its cores, so that
-// noise between close points decides nothing.
-func stop(points []evidence.Point) (from, to int, unsteady bool) {
-	for i, p := range points {
-		half := slices.IndexFunc(points, func(q evidence.Point) bool { return 2*q.Cores > p.Cores }) - 1
-		if half < 0 {
-			continue
-		}
-		base, before := points[half], points[i-1].Cores
-		if p.Rate/float64(p.Cores) >= leastShare*base.Rate/float64(base.Cores) {
-			continue
-		}
-		if to = before; p.Cores > 2*before {
-			to = p.Cores
-		}
-		return before, to, p.Unsteady || base.Unsteady
-	}
-	return 0, 0, false
+// endsEarly reports whether the figures of a variant are withheld from some number of cores on.
+func (m Machine) endsEarly(variant string) bool {
+	return slices.ContainsFunc(m.Withheld, func(w evidence.Withheld) bool {
+		return w.Variant == variant && w.Workload == m.Curves[0].Workload
+	})
+}
+
+// leastGain is what twice the cores must give a curve that scales.
+const leastGain = 1.5
+
+// stop returns the first point beyond which the rate never grows by leastGain, although the cores at least double.
+// It returns -1 if there is none. Noise between close points therefore decides nothing.
+func stop(points []evidence.Point) int {
+	last := points[len(points)-1]
+	return slices.IndexFunc(points, func(p evidence.Point) bool {
+		exceeds := func(later evidence.Point) bool { return later.Cores > p.Cores && later.Rate >= leastGain*p.Rate }
+		return last.Cores >= 2*p.Cores && !slices.ContainsFunc(points, exceeds)
+	})
+}
+
+// keepsPace reports whether each core of p has at least half the rate that it has at the first point.
+func keepsPace(first, p evidence.Point) bool {
+	return 2*p.Rate/float64(p.Cores) >= first.Rate/float64(first.Cores)
 }

@@ -33,6 +33,8 @@ func Headline(v *verdict.Verdict) string {
 		return "No recommendation: nothing was measured."
 	case refusals[outcome] != "":
 		return "No recommendation: " + refusals[outcome] + "."
+	case opensWithChange(v):
+		return changes(v)[0]
 	case outcome == verdict.OneMeasured:
 		return strings.Join(present("No comparison: only "+v.Lines[0].Variant+" was measured", memory(v)),
 			", and ") + "."
@@ -53,7 +55,7 @@ func opening(v *verdict.Verdict, condition string, first func(string) string) st
 	case outcome == verdict.OneLeft && !v.Timestamps:
 		return first("Only ") + v.Leader.Variant + " is left to choose"
 	}
-	return first("Choose ") + format.List(v.Choice.Chosen, "or") + condition +
+	return first("Choose ") + settingsOf(v.Choice.Chosen, "or") + condition +
 		when(v.Choice.Outcome == verdict.OneLeft, " (no other such design is left in this run)") +
 		when(opensWithDoubt(v), ", but this run cannot tell which is fastest")
 }
@@ -87,7 +89,7 @@ func gain(v *verdict.Verdict) string {
 	store := v.Challenger.Columns[verdict.Store]
 	text := sentences(speedup(v, v.CannotTell), when(!v.OnStage(f.Scope), where(v, f.Scope)), Conditions(f),
 		when(len(f.Settings) > 1 && slices.Contains(f.Settings, verdict.Store),
-			"("+times(store, false)+" in the store)"))
+			"("+times(store, false)+" in the store)")) + allocates(v)
 	work := " with " + duration(float64(verdict.TypicalWork)) + " more work"
 	if v.WorkTies {
 		ties := v.Challenger.Tied && v.Line(v.Baseline).Tied
@@ -105,7 +107,7 @@ func values(v *verdict.Verdict) (list []string) {
 		text := "At " + part.Choice.At + ", " + opening(part, "", strings.ToLower) +
 			when(part.Choice.Outcome == verdict.FewSamples, ", in too few samples for a choice")
 		if part.Gain != nil {
-			text += ": " + speedup(part, true) + takes(part.Gain)
+			text += ": " + speedup(part, true) + takes(part.Gain) + allocates(part)
 		}
 		if f := part.Fewer; f != nil {
 			text += ", but " + times(f, true) + " " + when(len(part.Scope.Cases) > 1, "on "+f.Cases[0].FullName()+" ") +
@@ -116,7 +118,7 @@ func values(v *verdict.Verdict) (list []string) {
 				text += "; " + f.Of + " has " + times(f, true) + " the throughput of " + f.Over
 			}
 		}
-		list = append(list, sentences(append([]string{text + ".", imprecision(part), commitTimes(part)},
+		list = append(list, sentences(append([]string{text + ".", imprecision(part), pauses(part), commitTimes(part)},
 			responses(part)...)...))
 	}
 	return list

@@ -18,7 +18,11 @@ import (
 // The response times or the values of a sweep follow. Then come doubts, ties and missing features, and at last the
 // variants that are ruled out and the choice's worst case.
 func Recommendation(v *verdict.Verdict) []string {
-	paragraphs := append([]string{Headline(v), besideReader(v)}, responses(v)...)
+	further := changes(v)
+	if opensWithChange(v) {
+		further = further[1:]
+	}
+	paragraphs := append([]string{Headline(v), besideReader(v), pauses(v), sentences(further...)}, responses(v)...)
 	lacks := rank.MissingFeatures(v.Run, verdict.Names(v.Lines), true)
 	about := []string{reliability(v), precision(v), lacks, featured(v), otherClass(v)}
 	if v.Swept {
@@ -52,7 +56,7 @@ func precision(v *verdict.Verdict) string {
 	case v.Repeat != nil:
 		return imprecision(v)
 	default:
-		return when(len(tied(v)) > 1, and(tied(v))+" tie.")
+		return when(len(tied(v)) > 1, settingsOf(tied(v), "and")+" tie.")
 	}
 }
 
@@ -73,9 +77,9 @@ func imprecision(v *verdict.Verdict) string {
 		flags += fmt.Sprint(" -slices ", v.Repeat.Rounds)
 	}
 	if opensWithDoubt(v) {
-		return "Telling " + and(tied(v)) + " apart needs about " + flags + "."
+		return "Telling " + settingsOf(tied(v), "and") + " apart needs about " + flags + "."
 	}
-	return "This run cannot tell " + and(tied(v)) + " apart; " + flags + " should."
+	return "This run cannot tell " + settingsOf(tied(v), "and") + " apart; " + flags + " should."
 }
 
 // featured ranks the variants that can do everything.
@@ -214,16 +218,17 @@ func commitTimes(v *verdict.Verdict) string {
 	return when(len(list) > 0, "The CPU time of a commit with "+v.Baseline+" is "+and(list)+".")
 }
 
-// manyCores names the command that predicts a tie's outcome on a larger machine. It takes no parameters of variants.
+// manyCores names the command that predicts a tie's outcome on a larger machine. The user's own workloads may
+// only read, unlike the predicted one.
 func manyCores(v *verdict.Verdict) string {
 	q := v.ManyCores
 	if q == nil {
 		return ""
 	}
-	a, b := parameter.Base(q.Baseline), parameter.Base(q.Challenger)
-	return when(a != b, fmt.Sprintf("More cores: xbench predict%s -variant %s,%s -workload session-guarded/work=%s%s",
-		WithFlags(v.Run.Command), a, b, parameter.Duration.Format(float64(q.Work)),
-		when(q.Active > 0, fmt.Sprint("/active=", q.Active))))
+	return fmt.Sprintf("More cores%s: xbench predict%s -variant %s -workload session-guarded/work=%s%s",
+		when(len(v.Named) > 0, ", if every transaction writes"), WithFlags(v.Run.Command),
+		format.Command([]string{q.Baseline + "," + q.Challenger}), parameter.Duration.Format(float64(q.Work)),
+		when(q.Active > 0, fmt.Sprint("/active=", q.Active)))
 }
 
 // WithFlags returns the -with flags of a recorded command, each after a space.

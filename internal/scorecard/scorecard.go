@@ -68,6 +68,18 @@ func sentences(list ...string) string { return strings.Join(present(list...), " 
 
 func and(list []string) string { return format.List(list, "and") }
 
+// settingsOf lists variants. A variant that differs from the one before it only in its last value gets just that value,
+// as in "sharded/shards=2, 4 or 8".
+func settingsOf(variants []string, conjunction string) string {
+	list := slices.Clone(variants)
+	for i := 1; i < len(list); i++ {
+		if at := strings.LastIndex(variants[i], "=") + 1; at > 0 && strings.LastIndex(variants[i-1], "=")+1 == at {
+			list[i] = strings.TrimPrefix(variants[i], variants[i-1][:at])
+		}
+	}
+	return format.List(list, conjunction)
+}
+
 // those names the variants that selected accepts.
 func those(v *verdict.Verdict, selected func(*verdict.Line) bool) []string {
 	return verdict.Names(verdict.Only(v.Lines, selected))

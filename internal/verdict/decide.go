@@ -28,6 +28,8 @@ func decide(r *result.Run, at string) *Verdict {
 	d.readReader()
 	d.quote()
 	d.judgeTies()
+	d.compareGarbage()
+	d.compareModes()
 	d.readCommitTimes()
 	d.ManyCores = d.openQuestion()
 	return d.Verdict

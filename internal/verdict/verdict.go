@@ -53,6 +53,10 @@ type Verdict struct {
 
 	WorkTies bool // WithWork shows no clear difference
 
+	Garbage []Garbage    // of Challenger and of the baseline, or nil if they are alike
+	Modes   []Mode       // only for a run of one variant
+	Changes []ModeChange // between those
+
 	CommitTimes []CommitTime  // for each case of the user's mix in the store, if the system reports CPU time
 	ManyCores   *OpenQuestion // for xbench predict
 

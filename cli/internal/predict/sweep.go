@@ -90,7 +90,7 @@ func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job
 	c := evidence.Curve{Variant: variant, Workload: w.Name, Unit: w.Unit, Work: w.Work}
 	for at := 0; at < len(jobs); at += p.Seeds {
 		cores, seeds := jobs[at].Cores, outcomes[at:at+p.Seeds]
-		if reason := withheld(p.Machine.Validated, cores, seeds); reason != "" {
+		if reason := withheld(p.Machine.Validated, jobs[at], seeds); reason != "" {
 			p.Withheld = append(p.Withheld, evidence.Withheld{Variant: variant, Workload: w.Name, From: cores, To: jobs[len(jobs)-1].Cores, Reason: reason})
 			break
 		}

@@ -10,6 +10,7 @@ import (
 	"xidlab/internal/format"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
+	"xidlab/internal/parameter"
 )
 
 // What the published measurements show; TestPublishedMeasurements checks both.
@@ -34,13 +35,33 @@ func hasBusyLocks(o job.Outcome) bool {
 	return o.Blocked >= evidence.LimitingShare && o.Exclusive > busyFrom
 }
 
-// withheld returns why the simulations of a point give no figure, or "".
-func withheld(v machine.Validity, cores int, seeds []job.Outcome) string {
+const (
+	// mostHandOvers is the most cores at which threads may wait for hand-overs. A woken goroutine starts only once an idle
+	// processor has stolen it, after a nap. With more cores those naps decide the rate, so that further work or idle
+	// transactions can raise it severalfold. No published case has hand-overs, and a database wakes processes instead.
+	mostHandOvers = 16
+	// leastTransfer is the shortest transfer, in ns, with which the cost of false sharing is predicted. The model charges
+	// inlined calls, so a short operation takes too long, and that hides a faster transfer.
+	leastTransfer = 60
+)
+
+// withheld returns why the simulations of a job give no figure, or "".
+func withheld(v machine.Validity, j job.Job, seeds []job.Outcome) string {
+	cores := j.Cores
+	waitsForHandOvers := func(o job.Outcome) bool { return o.HandOvers > 0 && o.Blocked >= evidence.LimitingShare }
+	_, padding := parameter.Cut(j.Variant, "padding")
+	contended := func(o job.Outcome) bool {
+		return len(o.Stalls) > 0 && o.Stalls[0].Time/o.Time/float64(cores) >= evidence.LimitingShare
+	}
 	switch {
 	case cores > v.Cores:
 		return "no measurement validates the model for such a machine above " + format.Plural(v.Cores, "core")
 	case cores > v.BusyLocks && slices.ContainsFunc(seeds, hasBusyLocks):
 		return fmt.Sprintf("goroutines wait, and take write locks or yield over %s million times a second, where the model failed its validation", evidence.Millions(busyFrom))
+	case cores > max(v.BusyLocks, mostHandOvers) && slices.ContainsFunc(seeds, waitsForHandOvers):
+		return "goroutines wait to be woken as a group, which measures Go's scheduler and is not validated"
+	case padding == "false" && j.Machine.Levels[0].Transfer < leastTransfer && slices.ContainsFunc(seeds, contended):
+		return "on this machine the model finds under two thirds of the measured gain of padding; try -machine graviton2"
 	}
 	return ""
 }

@@ -16,10 +16,13 @@ import (
 func Prediction(w io.Writer, f *evidence.File) {
 	p := f.Prediction
 	for _, curves := range p.Workloads() {
-		if machines := scaling.Machines(p, curves[0].Workload); curves[0].Work > 0 {
-			fmt.Fprint(w, format.Paragraph("", 2, scaling.Answer(machines)))
-			fmt.Fprintln(w, format.Paragraph("", 2, scaling.Scope(machines)))
-		}
+		fmt.Fprint(w, format.Paragraph("", 2, scaling.Answer(scaling.Lead(f, curves[0].Workload))))
+	}
+	if len(p.Others) > 0 {
+		fmt.Fprint(w, format.Paragraph("", 2, "The tables below also have other machines, on which the curves can differ."))
+	}
+	if len(p.Curves) > 0 {
+		fmt.Fprintln(w, format.Paragraph("", 2, scaling.Scope))
 	}
 	fmt.Fprint(w, format.Paragraph("", 2, "PREDICTED, not measured. "+p.Describe()))
 	for _, curves := range p.Workloads() {

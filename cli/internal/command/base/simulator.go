@@ -83,15 +83,13 @@ func (s *Simulator) build(ctx context.Context, inv *Invocation, f *SimulatorFlag
 	if designs, err = inv.ChosenDesigns(designs, f.Variant); err != nil {
 		return "", err
 	}
-	if Tuned(f.Variant) {
-		return "", fmt.Errorf("-variant %s: predict takes no parameters; set them in a package for -with", f.Variant)
-	}
-	chosen, err := Choose("variant", f.Variant, inv.Variants, func(v variants.Variant) string { return v.Name })
+	chosen, err := inv.ChosenVariants(f.Variant)
 	if err != nil {
 		return "", err
 	}
-	for _, v := range chosen {
-		s.Variants = append(s.Variants, v.Name)
+	// The simulators of the releases without xidtest look a variant up only by its plain name.
+	if s.Variants = namesOf(chosen); slices.ContainsFunc(s.Variants, tunesBuiltIn) && m.Provides(ctx, "xidlab/cli/xidtest") != nil {
+		return "", fmt.Errorf("the module in %s requires an xidlab that cannot simulate parameters: upgrade it", m.Dir)
 	}
 	exe, uncharged, err := m.Simulator(ctx, designs)
 	for _, d := range designs {

@@ -18,6 +18,7 @@ import (
 	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/sheet"
 	"xidlab/harness/atomicfile"
+	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -44,7 +45,8 @@ func Command(inv *base.Invocation) *ffcli.Command {
 		Name: "plot", ShortUsage: "xbench plot [flags] [RESULT...]",
 		ShortHelp: "Draw the plots and print the tables of stored results.",
 		LongHelp: `RESULT is a .json or .bench file that xbench run wrote, and may be compressed;
-without one it is the newest in the folder ` + base.ResultsDir + `.
+without one it is the newest in the folder ` + base.ResultsDir + `. It may also be the file
+of one prediction, whose plots are always slides.
 
 A single file is a 16:9 slide with one mode if it is a PDF, if it shows a sweep, or if you
 give -variant or -mode. Any other has the same layout as in a folder.
@@ -58,6 +60,7 @@ EXAMPLES
   xbench plot -kind scorecard -baseline procarray -o gain.png
   xbench plot -kind sweep-shards -o slide.pdf
   xbench plot -kind throughput-txn -variant rwmutex,epoch -mode unpinned -o slide.png
+  xbench plot results/*/20260102T030405Z-prediction.json -o cores.png
   xbench plot -o table.csv
 
 EXIT CODES
@@ -80,6 +83,9 @@ EXIT CODES
 		}
 		runs, err := f.load(inv, files)
 		if err != nil {
+			if file, _ := evidence.Load(files[0]); file != nil && file.Prediction != nil && len(files) == 1 {
+				return f.drawPrediction(inv, files[0], file)
+			}
 			return exit.UsageError(err)
 		}
 		for _, r := range runs {
@@ -237,17 +243,25 @@ func (f *plotFlags) drawSome(inv *base.Invocation, files []string, runs []*resul
 		return err
 	}
 	for i, charts := range all {
-		stem, err := baseIn(f.out, files[i])
-		if err != nil {
+		if err := f.writeAll(inv, files[i], charts); err != nil {
 			return err
 		}
-		paths, err := plot.Write(charts, stem)
-		for _, p := range paths {
-			fmt.Fprintln(inv.Out, p)
-		}
-		if err != nil {
-			return exit.EnvironmentError(err)
-		}
+	}
+	return nil
+}
+
+// writeAll writes plots of a file into the folder of -o, or else beside that file.
+func (f *plotFlags) writeAll(inv *base.Invocation, file string, charts []*plot.Chart) error {
+	stem, err := baseIn(f.out, file)
+	if err != nil {
+		return err
+	}
+	paths, err := plot.Write(charts, stem)
+	for _, p := range paths {
+		fmt.Fprintln(inv.Out, p)
+	}
+	if err != nil {
+		return exit.EnvironmentError(err)
 	}
 	return nil
 }

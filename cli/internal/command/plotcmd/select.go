@@ -28,8 +28,11 @@ func onlyVariants(r *result.Run, list string) (*result.Run, error) {
 	if list == "" {
 		return r, nil
 	}
-	all := slices.Sorted(slices.Values(verdict.Variants(r)))
-	var shown []string
+	shown, err := selectedNames(list, slices.Sorted(slices.Values(verdict.Variants(r))))
+	return verdict.Showing(r, shown), err
+}
+
+func selectedNames(list string, all []string) (shown []string, err error) {
 	names, err := base.VariantNames(list, all)
 	if err != nil {
 		return nil, err
@@ -46,7 +49,7 @@ func onlyVariants(r *result.Run, list string) (*result.Run, error) {
 		}
 		shown = append(shown, verdict.Only(all, selected)...)
 	}
-	return verdict.Showing(r, shown), nil
+	return shown, nil
 }
 
 // overShown gives r a baseline that -variant has selected. Programs rely on that for the ratios of a CSV table.

@@ -225,7 +225,7 @@ func sweep(ctx context.Context, inv *base.Invocation, f *predictFlags, s predict
 	if len(p.Curves)+len(p.Failures)+len(p.Withheld) == 0 {
 		return exit.UsageError(fmt.Errorf("%s lacks %s, so every workload was skipped: choose others with -workload", p.Skipped[0].Variant, p.Skipped[0].Lacks))
 	}
-	file.Prediction, file.Designs = p, base.DesignsOf(inv.Variants)
+	file.Prediction, file.Designs = p, base.DesignsOf(inv.Known())
 	err = presentPrediction(inv, f, file, func(w io.Writer) { render.Prediction(w, file) })
 	if len(p.Failures) > 0 {
 		first := p.Failures[0]
@@ -274,7 +274,11 @@ func presentPrediction(inv *base.Invocation, f *predictFlags, file *evidence.Fil
 			paths = "\nsaved    " + path + "\n"
 		}
 		if err == nil && f.plots {
-			plots, err = plot.Write(plot.Predicted(file, nil), base.PlotBase(path))
+			slides := plot.Predicted(file, nil)
+			for i, c := range slides {
+				slides[i], _ = c.Slide()
+			}
+			plots, err = plot.Write(slides, base.PlotBase(path))
 		}
 		if len(plots) > 0 {
 			paths += fmt.Sprintf("plots    %s-*.svg and .png, %d files\n", base.PlotBase(path), len(plots))

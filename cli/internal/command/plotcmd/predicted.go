@@ -1,0 +1,66 @@
+package plotcmd
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/harness/evidence"
+	"xidlab/harness/plot"
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+)
+
+// drawPrediction writes the slides of a prediction that was read from path.
+func (f *plotFlags) drawPrediction(inv *base.Invocation, path string, file *evidence.File) error {
+	slides, err := f.slides(file)
+	if err != nil {
+		return exit.UsageError(fmt.Errorf("%s: %w", path, err))
+	}
+	if !plot.IsFile(f.extension()) {
+		return f.writeAll(inv, path, slides)
+	}
+	if err := slides[0].WriteFile(f.out); err != nil {
+		return exit.EnvironmentError(err)
+	}
+	fmt.Fprintln(inv.Out, f.out)
+	return nil
+}
+
+// slides returns the plots of a prediction that -kind and -variant select.
+func (f *plotFlags) slides(file *evidence.File) (slides []*plot.Chart, err error) {
+	if f.mode != "" && f.mode != headlineMode || f.baseline != "" || f.extension() == ".csv" {
+		return nil, errors.New("a prediction has no modes, baseline or CSV table: give only -kind, -variant and a plot's name")
+	}
+	if f.variant != "" && f.out == "" {
+		return nil, errors.New("-variant would overwrite the plots of the whole prediction: give -o")
+	}
+	all := slices.Concat([]*evidence.Prediction{file.Prediction}, file.Prediction.Others)
+	if f.variant != "" {
+		shown, err := selectedNames(f.variant, file.Prediction.Variants())
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range all {
+			p.Curves = slices.DeleteFunc(p.Curves, func(c evidence.Curve) bool { return !slices.Contains(shown, c.Variant) })
+			p.Withheld = slices.DeleteFunc(p.Withheld, func(w evidence.Withheld) bool { return !slices.Contains(shown, w.Variant) })
+			p.Failures = slices.DeleteFunc(p.Failures, func(x result.Failure) bool { return !slices.Contains(shown, x.Variant) })
+		}
+	}
+	names, kinds := []string(nil), flagset.Split(f.kinds)
+	for _, c := range plot.Predicted(file, nil) {
+		if names = append(names, c.Name); len(kinds) == 0 || slices.Contains(kinds, c.Name) || slices.Contains(kinds, c.Kind) {
+			slide, _ := c.Slide()
+			slides = append(slides, slide)
+		}
+	}
+	if len(names) == 0 {
+		return nil, errors.New("the prediction has no curve: xbench report says why")
+	} else if len(slides) == 0 || len(slides) > 1 && plot.IsFile(f.extension()) {
+		return nil, fmt.Errorf("select one plot of the prediction with -kind: %s", format.List(names, "or"))
+	}
+	return slides, nil
+}
