@@ -100,13 +100,12 @@ func TestReach(t *testing.T) {
 	}
 	f := &file{step: &plan[slices.Index(order(), "predict")], evidence: &evidence.File{Prediction: p}}
 	e := &engine{store: &store{files: []*file{f}}}
-	const want = "Predicted at 20 µs: `lock` stops scaling at 1 core; `x`, `y` and `z` scale to 2 cores. " +
-		"The simulated machine is `chip`."
+	const want = "Predicted at 20 µs on chip: `lock` stops scaling at 1 core; `x`, `y` and `z` scale to 2 cores."
 	if v, err := e.eval("reach w lock,x,y,z"); err != nil || v.text != want {
 		t.Errorf("%q, %v", v.text, err)
 	}
 	own := testing.AllocsPerRun(10, func() { _, _ = e.reach(&call{args: []string{"w", "lock,x,y,z"}}, style{}) })
-	if needed := testing.AllocsPerRun(10, func() { scaling.Answer(scaling.Machines(p, "w")) }); own > 1.5*needed {
+	if needed := testing.AllocsPerRun(10, func() { scaling.Answer(scaling.Machines(p, "w")[0]) }); own > 1.5*needed {
 		t.Errorf("%v allocations, but the sentence alone takes %v", own, needed)
 	}
 	for _, key := range []string{"reach w", "reach v x", "reach w x,nobody"} {

@@ -83,7 +83,7 @@ func (e *engine) predicted(c *call, s style) (value, error) {
 	return numValue(rate/other, s.number(rate/other), f.path), err
 }
 
-// reach returns the first sentence of xbench predict for some variants, and names the simulated machine.
+// reach returns the first sentence of xbench predict for some variants.
 func (e *engine) reach(c *call, _ style) (value, error) {
 	if err := c.want("a workload", "variants"); err != nil {
 		return value{}, err

@@ -22,13 +22,15 @@ func predictedSlide(page Chart, f *evidence.File, looks map[string]look) *Chart 
 	c.panels = []panel{{lines: append([]line{ideal(m)}, merged(predictedLines(m, looks))...)}}
 	c.tickCores(evidence.Longest(m.Curves).Last().Cores)
 
-	c.caption = []string{"Simulated, not measured. Shading marks the error band.", scaling.UpperLimit}
+	c.caption = []string{"PREDICTED, not measured. Shading marks the error band.", scaling.UpperLimit}
 	if slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
 		c.caption[0] += " ? marks a figure that did not settle."
 	}
 	var shown []string
 	for _, curve := range m.Curves {
-		shown = append(shown, curve.Variant)
+		if shown = append(shown, curve.Variant); m.Remark(curve) != "" {
+			c.caveat(curve.Variant + " is hypothetical, as this machine lacks its clock.")
+		}
 	}
 	hidden := func(w evidence.Withheld) bool { // a variant without any figure is named, as it would be missed
 		return !slices.Contains(shown, w.Variant) && slices.Contains(m.Variants(), w.Variant)

@@ -38,11 +38,11 @@ func TestAnyParameterIsAnAxis(t *testing.T) {
 	for _, c := range []struct{ name, cases, want string }{
 		{"sweep-shards", shards, "[[2 2 4] [16 2 1]]"},
 		{"sweep-shards-baseline", shards, "[[2 2×] [16 0.5×]]"},
-		{"sweep-padding-baseline", "epoch txn 2 4, epoch/padding=false txn 2 1", "[[false 0.25×] [true 1×]]"},
+		{"sweep-padding-baseline", "epoch txn 2 4, epoch/padding=false txn 2 1", "[[speed-up 1× 0.25×]]"},
 		{"sweep-reads", "a ycsb-b 2 3, a ycsb-b/reads=100 2 4, a ycsb-b/reads=0 2 1", "[[0 1] [95 3] [100 4]]"},
 		{"sweep-flush", "a tpc-b/flush=1ms 2 1, a tpc-b/flush=200us 2 2, a tpc-b 2 3", "[[0 3] [200us 2] [1ms 1]]"},
 		{"sweep-workers", "a tpc-b 1 1, a tpc-b/workers=8 8 2, a tpc-b/workers=64 64 3", "[[1 1] [8 2] [64 3]]"},
-		{"sweep-keys", "a ssi/keys=zipf 2 1, a ssi/keys=uniform 2 2", "[[uniform 2] [zipf 1]]"},
+		{"sweep-keys", "a ssi/keys=zipf 2 1, a ssi/keys=uniform 2 2", "[[million ops per second 1 2]]"},
 		{"sweep-ops", "a tpc-b 2 4, a tpc-b/ops=2 2 3, a tpc-b/skew=1 2 2, a tpc-b/ops=2/skew=1 2 1",
 			"[[skew=0 1 4] [skew=0 2 3] [skew=1 1 2] [skew=1 2 1]]"},
 	} {

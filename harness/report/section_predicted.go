@@ -20,7 +20,7 @@ func (m *model) predicted() *Section {
 	if f == nil {
 		s.note("Not predicted: run " + code("xbench predict"+m.with()) + ".")
 	} else {
-		m.curves(s, validatedPart(f))
+		m.curves(s, scaling.Validated(f))
 	}
 	if v := m.newest(evidence.KindValidation); v != nil {
 		s.add(Heading{"validation", "Errors of the simulation"}, validationTable(v))
@@ -30,43 +30,14 @@ func (m *model) predicted() *Section {
 	return s
 }
 
-// predictedAnswer returns the first sentence of the newest prediction, or nothing. It prefers a workload with work.
+// predictedAnswer returns the first sentence of the newest prediction, or nothing.
 func (m *model) predictedAnswer() []string {
-	f := m.newest(evidence.KindPrediction)
-	if f == nil {
-		return nil
-	}
-	f = validatedPart(f)
-	curves := f.Prediction.Curves
-	if len(curves) == 0 {
-		return nil
-	}
-	at := max(slices.IndexFunc(curves, func(c evidence.Curve) bool { return c.Work > 0 }), 0)
-	return []string{scaling.Answer(scaling.Lead(f, curves[at].Workload)) + " " + scaling.UpperLimit}
-}
-
-// validatedPart ends the curves of a file that does not say where its model holds. That model
-// held for two threads, and failed for locks on many cores.
-func validatedPart(f *evidence.File) *evidence.File {
-	const most = 2
-	if f.Prediction.Machine.Validated.Cores > 0 {
-		return f
-	}
-	part, p := *f, *f.Prediction
-	part.Prediction, p.Curves = &p, nil
-	for _, c := range f.Prediction.Curves {
-		if i := slices.IndexFunc(c.Points, func(pt evidence.Point) bool { return pt.Cores > most }); i >= 0 {
-			p.Withheld = append(p.Withheld, evidence.Withheld{
-				Variant: c.Variant, Workload: c.Workload, From: c.Points[i].Cores, To: c.Last().Cores,
-				Reason: "the file is from an earlier model, whose locks failed validation; run xbench predict again",
-			})
-			c.Points = c.Points[:i]
-		}
-		if len(c.Points) > 0 {
-			p.Curves = append(p.Curves, c)
+	if f := m.newest(evidence.KindPrediction); f != nil {
+		if leads := scaling.Leads(scaling.Validated(f)); len(leads) > 0 {
+			return []string{scaling.Answer(leads[0]) + " " + scaling.UpperLimit}
 		}
 	}
-	return &part
+	return nil
 }
 
 func (m *model) curves(s *Section, f *evidence.File) {

@@ -68,3 +68,25 @@ func TestRWMutexExcludes(t *testing.T) {
 		t.Errorf("at most %d readers at once, and %d writes", together, writes)
 	}
 }
+
+// Core 0 sleeps on a mutex that it holds, and core 1 wakes it. An ordinary contended mutex has no such hand-over.
+func TestHandOversAreCounted(t *testing.T) {
+	for _, asSemaphore := range []bool{false, true} {
+		m := Mutex{At: newPlace()}
+		r := run(t, testProfile(), 2, func(c *Core) {
+			switch c.Delay(1000); {
+			case !asSemaphore:
+				m.Lock(c)
+				c.Delay(5000)
+				m.Unlock(c)
+			case c.ID == 0 && c.now < 1e7:
+				m.Lock(c)
+			case c.ID == 1 && m.state.waiters > 0:
+				m.Unlock(c)
+			}
+		})
+		if r.HandOvers > 0 != asSemaphore {
+			t.Errorf("as a semaphore: %v; %+v", asSemaphore, r)
+		}
+	}
+}

@@ -26,6 +26,30 @@ type Machine struct {
 	Curves []evidence.Curve
 }
 
+// Validated ends the curves of a file that does not say where its model holds. That model
+// held for two threads, and failed for locks on many cores.
+func Validated(f *evidence.File) *evidence.File {
+	const most = 2
+	if f.Prediction.Machine.Validated.Cores > 0 {
+		return f
+	}
+	part, p := *f, *f.Prediction
+	part.Prediction, p.Curves = &p, nil
+	for _, c := range f.Prediction.Curves {
+		if i := slices.IndexFunc(c.Points, func(pt evidence.Point) bool { return pt.Cores > most }); i >= 0 {
+			p.Withheld = append(p.Withheld, evidence.Withheld{
+				Variant: c.Variant, Workload: c.Workload, From: c.Points[i].Cores, To: c.Last().Cores,
+				Reason: "the file is from an earlier model, whose locks failed validation; run xbench predict again",
+			})
+			c.Points = c.Points[:i]
+		}
+		if len(c.Points) > 0 {
+			p.Curves = append(p.Curves, c)
+		}
+	}
+	return &part
+}
+
 // fewCurves is the most that a sentence or a slide has room for. A prediction of all variants has more.
 const fewCurves = 8
 
@@ -50,6 +74,18 @@ func Lead(f *evidence.File, workload string) Machine {
 		}
 	}
 	return lead
+}
+
+// Leads returns the [Lead] of each workload. Those with work come first, because they are closest to an engine.
+func Leads(f *evidence.File) (leads []Machine) {
+	for _, withWork := range []bool{true, false} {
+		for _, curves := range f.Prediction.Workloads() {
+			if curves[0].Work > 0 == withWork {
+				leads = append(leads, Lead(f, curves[0].Workload))
+			}
+		}
+	}
+	return leads
 }
 
 // endsEarly reports whether the figures of a variant are withheld from some number of cores on.

@@ -7,11 +7,12 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
+	"xidlab/harness/result"
 )
 
 // predicted reads machines such as "a: lock 1=1 2=2 4=2? busy; free 1=1 2=2 | b: ...". A curve has cores=rate, and may
 // end with why its later figures are withheld.
-func predicted(text string) []Machine {
+func predicted(text string) *evidence.File {
 	var all []*evidence.Prediction
 	for part := range strings.SplitSeq(text, "|") {
 		name, curves, _ := strings.Cut(strings.TrimSpace(part), ":")
@@ -26,6 +27,7 @@ func predicted(text string) []Machine {
 				pt := evidence.Point{Unsteady: strings.HasSuffix(rate, "?")}
 				pt.Cores, _ = strconv.Atoi(cores)
 				pt.Rate, _ = strconv.ParseFloat(strings.TrimSuffix(rate, "?"), 64)
+				pt.Low, pt.High = pt.Rate/1.5, pt.Rate*1.5
 				switch field {
 				case "busy":
 					p.Withheld = append(p.Withheld, evidence.Withheld{Variant: c.Variant, Workload: "w", From: 64})
@@ -39,65 +41,68 @@ func predicted(text string) []Machine {
 					c.Points = append(c.Points, pt)
 				}
 			}
-			p.Curves = append(p.Curves, c)
+			if len(c.Points) > 0 {
+				p.Curves = append(p.Curves, c)
+			}
 		}
 		all = append(all, p)
 	}
 	all[0].Others = all[1:]
-	return Machines(all[0], "w")
+	return &evidence.File{Prediction: all[0], Designs: result.Designs{{Variant: "mine", Source: "1"}}}
 }
 
 func TestAnswer(t *testing.T) {
 	const four, eight = " 1=1 2=2 4=4 8=4 16=4", " 1=1 2=2 4=4 8=8"
+	many := "a: rwmutex" + four + "; epoch/block=8" + eight + "; mine" + eight
+	for _, name := range strings.Fields("epoch-tsc p q r s t") {
+		many += "; " + name + eight
+	}
 	for text, want := range map[string]string{
-		"a: x" + four + "; y" + eight + "; z" + eight: "x stops scaling at 4 cores; y and z scale to 8 cores",
-		"a: x" + four + "; y" + four:                  "x and y stop scaling at 4 cores",
+		"a: x" + four + "; y" + eight + "; z" + eight: "a: x stops scaling at 4 cores; y and z scale to 8 cores",
+		"a: x" + four + "; y" + four:                  "a: x and y stop scaling at 4 cores",
+		many:                                          "a: rwmutex stops scaling at 4 cores; epoch/block=8 and mine scale to 8 cores",
 
-		"a: x 1=2 2=3":              "x scales to 2 cores",
-		"a: x 1=2 2=2.99":           "x stops scaling at 1 core",
-		"a: x 1=1 2=1 4=2 8=4":      "x stops scaling at 1 core",
-		"a: x 1=1 64=47":            "x stops scaling at 1 to 64 cores",
-		"a: x 1=1 64=48":            "x scales to 64 cores",
-		"a: x 1=1 32=32 33=31":      "x scales to 33 cores",
-		"a: x 1=1 4=4 6=6 8=5":      "x stops scaling at 6 cores",
-		"a: x 1=1 2=2 4=2?":         "x stops scaling at 2 cores (unsteady)",
-		"a: x 1=1 2=2? 4=2":         "x stops scaling at 2 cores (unsteady)",
-		"a: x 1=1":                  "x gets no answer",
-		"a: x 1=1 2=2 large":        "x scales to 2 cores",
-		"a: x 1=1 2=2 elsewhere":    "x scales to 2 cores",
-		"a: x 1=1 2=2 busy":         "x gets no figure beyond 2 cores",
-		"a: x 1=1 2=2 4=2 busy":     "x stops scaling at 2 cores",
-		"a: x 1=1 2=2 hypothetical": "x gets no answer",
+		"a: x 1=2 2=3":                         "a: x scales to 2 cores",
+		"a: x 1=2 2=2.99":                      "a: x stops scaling at 1 core",
+		"a: x 1=1 2=1 4=2 8=4":                 "a: x scales to 8 cores",
+		"a: x 1=1 2=1 4=2 16=7.5":              "a: x gains only 7.5× from 1 to 16 cores",
+		"a: x 1=1 2=1.4 4=2 8=2.8 16=3.9 32=3": "a: x gains only 3.9× from 1 to 16 cores",
+		"a: x 1=1 64=1.4":                      "a: x stops scaling at 1 to 64 cores",
+		"a: x 1=1 64=48":                       "a: x scales to 64 cores",
+		"a: x 1=1 32=32 33=31":                 "a: x scales to 33 cores",
+		"a: x 1=1 2=2 4=2?":                    "a: x stops scaling at 2 cores (unsteady)",
+		"a: x 1=1 2=2? 4=2":                    "a: x stops scaling at 2 cores (unsteady)",
+		"a: x 1=1":                             "a: x gets no figure beyond 1 core",
+		"a: x 1=1 2=2 large":                   "a: x gets no figure beyond 2 cores",
+		"a: x 1=1 2=2 elsewhere":               "a: x scales to 2 cores",
+		"a: x 1=1 2=2 busy":                    "a: x gets no figure beyond 2 cores",
+		"a: x 1=1 2=2 4=2 busy":                "a: x stops scaling at 2 cores",
+		"a: x 1=1 2=2 hypothetical":            "a: x gets only hypothetical figures",
+		"a: x busy; y 8=1 16=2":                "a: y scales to 16 cores; there is no figure for x",
 
-		"a: x 1=1 2=2 busy; y 1=1 2=2":              "x gets no figure beyond 2 cores; y scales to 2 cores",
-		"a: x" + four + " | b: x" + eight + " 16=8": "x stops scaling at 4 to 8 cores",
-		"a: x" + eight + " 16=8 | b: x" + four:      "x stops scaling at 4 to 8 cores",
+		"a: x" + eight + " busy | b: x" + four: "b: x stops scaling at 4 cores",
+		"a: x" + four + " | b: x" + four:       "a: x stops scaling at 4 cores",
 
-		"a: x" + eight + " | b: x" + four: "x stops scaling at 4 cores on b, but scales to 8 cores on a",
-
-		"a: x" + eight + " | b: x 1=1 2=2":              "x scales to 8 cores",
-		"a: x" + eight + " | b: x 1=1 2=1 hypothetical": "x scales to 8 cores",
-		"a: x" + eight + " | b: x 1=1 2=2 busy":         "x gets no figure beyond 2 cores on b",
-		"a: x 1=1 busy | b: x 1=1 2=2 busy":             "x gets no figure beyond 1 core on a",
-
-		"a: x" + eight + " busy | b: x" + four: "x stops scaling at 4 cores on b, but scales to 8 cores on a",
-
-		"a: x 1=1 2=2 4=2? | b: x" + four: "x stops scaling at 2 to 4 cores (unsteady)",
-		"a: x 1=1 2=2 4=4 | b: x" + four:  "x stops scaling at 4 cores on b",
-
-		"a: x 1=1 2=2 busy | b: x" + four: "x stops scaling at 4 cores on b, and gets no figure beyond 2 cores on a",
+		"a: x/n=1 1=1 8=2; x 1=1 8=8": "a: with 8 cores, x has 4× the throughput of x/n=1",
+		"a: x/n=1 1=1 8=4; x/n=2 1=1 8=8; x/n=3 1=1 8=6; x/n=4 1=9 busy": "a: with 8 cores, x/n=2 is fastest, " +
+			"with 2× the throughput of x/n=1, but their error bands overlap",
+		"a: x 1=1 8=8; x/n=1 1=1 busy": "a: x scales to 8 cores; x/n=1 gets no figure beyond 1 core",
 	} {
-		if got := Answer(predicted(text)); got != "Predicted at 1.25 µs: "+want+"." {
+		if got := Answer(Lead(predicted(text), "w")); got != "Predicted at 1.25 µs on "+want+"." {
 			t.Errorf("%s\ngot  %s\nwant %s", text, got, want)
 		}
 	}
 }
 
-func TestScopeNamesEachMachine(t *testing.T) {
-	got := Scope(predicted("a: x 1=1 busy; y 1=1 8=8 | b: x 1=1 2=2"))
-	for _, want := range []string{"for w on a up to 8 cores and b up to 2 cores.", "1.5×", "upper limit"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("want %q in %s", want, got)
+func TestConditionsNameTheIdleTransactions(t *testing.T) {
+	for want, c := range map[string]evidence.Curve{
+		"at 1 µs with 256 idle transactions on a": {Workload: "w/work=1us/active=256", Work: time.Microsecond},
+		"at 1 µs on a":          {Workload: "w/work=1us/active=0", Work: time.Microsecond},
+		"for w/active=256 on a": {Workload: "w/active=256"},
+	} {
+		on := &evidence.Prediction{Machine: evidence.Profile{Name: "a"}}
+		if got := Conditions(Machine{on, []evidence.Curve{c}}); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

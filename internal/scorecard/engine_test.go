@@ -49,11 +49,13 @@ func TestATieOnFewCPUsNamesThePrediction(t *testing.T) {
 		"ycsb-a/work=35us 8 rwmutex=2 epoch=1":           none,
 		"ycsb-a/work=35us 8 rwmutex=1 epoch=2 hekaton=2": none,
 		"ycsb-a/flush=1ms 8 rwmutex=1 epoch=1":           none,
-		"ycsb-a 8 sharded/shards=4=1 sharded=1":          none,
-		"ycsb-a 8 rwmutex=1 epoch/block=8=1":             command + "20us",
+		"ycsb-a 8 sharded/shards=4=1 sharded=1":          "-variant sharded/shards=4,sharded -",
+		"ycsb-a 8 rwmutex=1 epoch/block=8=1":             "More cores: xbench predict -variant rwmutex,epoch/block=8 -",
+		"ycsb-a/reads=100 8 rwmutex=1 epoch=1":           "More cores, if every transaction writes: xbench predict -",
 	} {
 		says(t, on(8, ownMixRun(text, "")), want)
 	}
+	says(t, on(2, namedRun("scan 2 rwmutex=1 epoch=1")), "More cores, if every transaction writes: ")
 	says(t, on(9, ownMixRun("ycsb-a 9 rwmutex=1 epoch=1", "")), none)
 	says(t, on(2, ownMixRun("ycsb-a/work=0 2 rwmutex=1 epoch=2; ycsb-a/work=9us 2 rwmutex=1 epoch=1", "work")),
 		command+"9us")

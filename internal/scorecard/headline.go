@@ -89,7 +89,7 @@ func gain(v *verdict.Verdict) string {
 	store := v.Challenger.Columns[verdict.Store]
 	text := sentences(speedup(v, v.CannotTell), when(!v.OnStage(f.Scope), where(v, f.Scope)), Conditions(f),
 		when(len(f.Settings) > 1 && slices.Contains(f.Settings, verdict.Store),
-			"("+times(store, false)+" in the store)")) + allocates(v)
+			"("+times(store, false)+" in the store)")) + allocates(v, ", and")
 	work := " with " + duration(float64(verdict.TypicalWork)) + " more work"
 	if v.WorkTies {
 		ties := v.Challenger.Tied && v.Line(v.Baseline).Tied
@@ -107,7 +107,7 @@ func values(v *verdict.Verdict) (list []string) {
 		text := "At " + part.Choice.At + ", " + opening(part, "", strings.ToLower) +
 			when(part.Choice.Outcome == verdict.FewSamples, ", in too few samples for a choice")
 		if part.Gain != nil {
-			text += ": " + speedup(part, true) + takes(part.Gain) + allocates(part)
+			text += ": " + speedup(part, true) + takes(part.Gain)
 		}
 		if f := part.Fewer; f != nil {
 			text += ", but " + times(f, true) + " " + when(len(part.Scope.Cases) > 1, "on "+f.Cases[0].FullName()+" ") +
@@ -117,6 +117,9 @@ func values(v *verdict.Verdict) (list []string) {
 			if f != nil {
 				text += "; " + f.Of + " has " + times(f, true) + " the throughput of " + f.Over
 			}
+		}
+		if part.Garbage != nil {
+			text += "; " + allocates(part, part.Gain.Of)
 		}
 		list = append(list, sentences(append([]string{text + ".", imprecision(part), pauses(part), commitTimes(part)},
 			responses(part)...)...))

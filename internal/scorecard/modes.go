@@ -33,18 +33,18 @@ func changes(v *verdict.Verdict) (list []string) {
 	return list
 }
 
-// allocates continues the clause of the gain, if its variants differ clearly in what they leave to the Go GC.
-func allocates(v *verdict.Verdict) string {
+// allocates continues a subject, if the variants of the gain differ clearly in what they leave to the Go GC.
+func allocates(v *verdict.Verdict, subject string) string {
 	if v.Garbage == nil {
 		return ""
 	}
-	return fmt.Sprintf(", and allocates %s against %s bytes per %s", format.Significant(v.Garbage[0].Bytes, 2),
+	return fmt.Sprintf("%s allocates %s against %s bytes per %s", subject, format.Significant(v.Garbage[0].Bytes, 2),
 		format.Significant(v.Garbage[1].Bytes, 2), cmp.Or(v.Gain.Cases[0].Unit, "op"))
 }
 
-// pauses is the sentence that belongs to that clause. It is "" if the Go GC did not run.
+// pauses is the sentence that belongs to that clause. It is "" if the pauses are negligible.
 func pauses(v *verdict.Verdict) string {
-	if v.Garbage == nil || v.Garbage[0].Pauses+v.Garbage[1].Pauses == 0 {
+	if v.Garbage == nil || max(v.Garbage[0].Pauses, v.Garbage[1].Pauses) < verdict.LeastPauses {
 		return ""
 	}
 	return fmt.Sprintf("Go GC pauses take %s %% of the time with %s, and %s %% with %s.",

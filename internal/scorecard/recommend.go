@@ -218,15 +218,14 @@ func commitTimes(v *verdict.Verdict) string {
 	return when(len(list) > 0, "The CPU time of a commit with "+v.Baseline+" is "+and(list)+".")
 }
 
-// manyCores names the command that predicts a tie's outcome on a larger machine. The user's own workloads may
-// only read, unlike the predicted one.
+// manyCores names the command that predicts a tie's outcome on a larger machine.
 func manyCores(v *verdict.Verdict) string {
 	q := v.ManyCores
 	if q == nil {
 		return ""
 	}
 	return fmt.Sprintf("More cores%s: xbench predict%s -variant %s -workload session-guarded/work=%s%s",
-		when(len(v.Named) > 0, ", if every transaction writes"), WithFlags(v.Run.Command),
+		when(q.MayOnlyRead, ", if every transaction writes"), WithFlags(v.Run.Command),
 		format.Command([]string{q.Baseline + "," + q.Challenger}), parameter.Duration.Format(float64(q.Work)),
 		when(q.Active > 0, fmt.Sprint("/active=", q.Active)))
 }

@@ -1,11 +1,13 @@
 package verdict
 
 import (
+	"slices"
 	"time"
 
 	"xidlab/harness/result"
 	"xidlab/internal/oltp"
 	"xidlab/internal/oltp/cpuwork"
+	"xidlab/internal/parameter"
 )
 
 // cpuMetric is the CPU time of the whole process for each commit, in ns. Failed attempts and the vacuum count.
@@ -38,7 +40,8 @@ const fewCPUs = 8
 type OpenQuestion struct {
 	Baseline, Challenger string
 	Work                 time.Duration
-	Active               int // idle transactions
+	Active               int  // idle transactions
+	MayOnlyRead          bool // the user's workloads may hardly write, unlike the predicted one
 }
 
 // openQuestion returns nil unless the run, or one of its values, shows no clear lead over the baseline.
@@ -55,7 +58,7 @@ func (d *decider) openQuestion() *OpenQuestion {
 	if !d.WorkTies && (d.Choice.Outcome == FewSamples || !base.Tied || !d.Challenger.Tied) {
 		return nil
 	}
-	q := &OpenQuestion{f.Over, f.Of, time.Duration(f.Most(oltp.WorkKey)), 0}
+	q := &OpenQuestion{f.Over, f.Of, time.Duration(f.Most(oltp.WorkKey)), 0, d.facts.Named && !allWrite(f.Cases)}
 	if q.Work == 0 {
 		q.Work = TypicalWork
 		return q
@@ -69,4 +72,16 @@ func (d *decider) openQuestion() *OpenQuestion {
 		q.Work = max(q.Work, min(time.Duration(t.Ns).Round(time.Microsecond), cpuwork.Most))
 	}
 	return q
+}
+
+// allWrite reports whether a good part of the transactions of each case is known to write.
+func allWrite(cases []*result.Row) bool {
+	const mostReads = 90 // percent
+	return !slices.ContainsFunc(cases, func(row *result.Row) bool {
+		name, _ := completeCase(row)
+		_, text := parameter.Cut(name, "reads")
+		reads, _ := parameter.Number(text)
+		kind := row.About().Kind
+		return reads > mostReads || !kind.OnStore() && kind != result.KindSessions
+	})
 }

@@ -13,7 +13,7 @@ type Garbage struct {
 }
 
 // A difference counts if one variant has twice as much for each op, and it reaches these amounts.
-const leastBytes, leastPauses = 1, 0.001
+const leastBytes, LeastPauses = 1, 0.001
 
 // compareGarbage sets Garbage if the two variants of the gain differ clearly. A default run has no room for that, and
 // its report has plots instead.
@@ -36,7 +36,7 @@ func (d *decider) compareGarbage() {
 	a, b := both[0], both[1]
 	twice := func(x, y float64) bool { return max(x, y) >= 2*min(x, y) }
 	moreBytes := twice(a.Bytes, b.Bytes) && math.Abs(a.Bytes-b.Bytes) >= leastBytes
-	morePauses := twice(a.Pauses/d.Gain.Median, b.Pauses) && max(a.Pauses, b.Pauses) >= leastPauses // for each op
+	morePauses := twice(a.Pauses/d.Gain.Median, b.Pauses) && max(a.Pauses, b.Pauses) >= LeastPauses // for each op
 	if moreBytes || morePauses {
 		d.Garbage = both[:]
 	}

@@ -28,7 +28,7 @@ func TestPredictionsAreLabelled(t *testing.T) {
 	succeed(t, "predict", "-validate")
 	succeed(t, strings.Fields(oneSample+"-variant rwmutex,epoch -workload txn")...)
 	pages, _ := filepath.Glob("results/*/*.html")
-	contains(t, testfile.Read(t, pages[0]), "predictions, not measurements", "&lt;b&gt;.mu", "overtake", "graviton2: worst case", "Hatching")
+	contains(t, testfile.Read(t, pages[0]), "predictions, not measurements", "&lt;b&gt;.mu", "overtake", "graviton2: worst case", "Shading")
 
 	for _, line := range []string{"compare " + saved + " " + saved, "predict -validate " + saved} {
 		refuses(t, exit.Usage, `has the kind "prediction"`, strings.Fields(line)...)

@@ -20,33 +20,45 @@ import (
 func TestPredictionWithWorkBeginsWithItsAnswer(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const line = "predict -variant rwmutex,epoch,epoch-tsc -workload txn,session-guarded/work=20us "
-	const answer = "Predicted at 20 µs: rwmutex stops scaling at 1 core; epoch and epoch-tsc scale to 64 cores."
+	const answer = "Predicted at 20 µs on lab: rwmutex stops scaling at 1 core; epoch and epoch-tsc scale to 64 cores."
 	out, _ := succeed(t, strings.Fields(line)...)
 	if out = strings.Join(strings.Fields(out), " "); !strings.HasPrefix(out, answer) ||
 		strings.Count(out, "txn: predicted") != 1 || strings.Count(out, "work=20us: predicted") != 4 {
 		t.Error(out)
 	}
-	contains(t, out, "upper limit", "epyc up to 8 cores", "graviton2 has no time stamp counter")
+	contains(t, out, "upper limit", "also have other machines", "graviton2 has no time stamp counter")
 	plots, _ := filepath.Glob("results/*/*-predicted-session-guarded-work-20us.svg")
 	saved, _ := filepath.Glob("results/*/*-prediction.json")
 	if len(plots) != 1 || len(saved) != 1 {
 		t.Fatalf("saved %q and %q", plots, saved)
 	}
 	svg := testfile.Read(t, plots[0])
-	contains(t, svg, ">lab<", ">epyc<", ">graviton2<", ">xeon<")
+	contains(t, svg, ">PREDICTED throughput at 20 µs on lab<", ">ideal<", `viewBox="0 0 576 324"`)
 	words := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(svg, " "))
-	contains(t, strings.Join(words, " "), strings.TrimSuffix(answer, "."), "upper limit")
+	contains(t, strings.Join(words, " "), "rwmutex stops scaling at 1 core; epoch and epoch-tsc scale", "upper limit")
 	f, err := evidence.Load(saved[0])
 	if err != nil || len(f.Prediction.Others) != 3 || len(f.Prediction.Others[0].Withheld) != 0 {
 		t.Fatalf("%+v, %v", f, err)
 	}
 	succeed(t, strings.Fields(oneSample+"-variant rwmutex,epoch -workload txn -plots=false")...)
-	succeed(t, "report", "-o", "report.md")
+	out, _ = succeed(t, "report", "-o", "report.md")
+	contains(t, out, "\n"+answer+" The rest of your engine")
 	contains(t, testfile.Read(t, "report.md"), answer, "upper limit", "Simulated machine: xeon", "Predicted on xeon")
+
+	succeed(t, "plot", saved[0], "-kind", "predicted-session-guarded-work-20us", "-variant", "epoch-tsc", "-o", "a.svg")
+	if svg := testfile.Read(t, "a.svg"); !strings.Contains(svg, ">epoch-tsc<") || strings.Contains(svg, "rwmutex") {
+		t.Errorf("the slide of one variant:\n%s", svg)
+	}
+	for flags, want := range map[string]string{
+		"-o a.pdf": "-kind: predicted-txn or predicted-session-guarded-work-20us", "-o a.csv": "no modes, baseline or CSV",
+		"-variant epoch": "give -o", "-o a -variant sharded": `no variant "sharded"`, "-o a -kind scorecard": "with -kind",
+	} {
+		refuses(t, exit.Usage, want, strings.Fields("plot "+saved[0]+" "+flags)...)
+	}
 
 	out, _ = succeed(t, strings.Fields(line+"-save= -machine lab -cores 24")...)
 	out = strings.Join(strings.Fields(out), " ")
-	contains(t, out, "cores 1 2 4 8 16 24 band", "work=20us on lab up to 24 cores.")
+	contains(t, out, "cores 1 2 4 8 16 24 band", "scale to 24 cores.")
 
 	for _, broken := range []string{`"others": [null,`, `"others": [{},`} {
 		text := strings.Replace(strings.Join(strings.Fields(testfile.Read(t, saved[0])), " "), `"others": [`, broken, 1)

@@ -15,8 +15,8 @@ import (
 // Prediction prints a table of predicted throughput for each workload of f.
 func Prediction(w io.Writer, f *evidence.File) {
 	p := f.Prediction
-	for _, curves := range p.Workloads() {
-		fmt.Fprint(w, format.Paragraph("", 2, scaling.Answer(scaling.Lead(f, curves[0].Workload))))
+	for _, m := range scaling.Leads(f) {
+		fmt.Fprint(w, format.Paragraph("", 2, scaling.Answer(m)))
 	}
 	if len(p.Others) > 0 {
 		fmt.Fprint(w, format.Paragraph("", 2, "The tables below also have other machines, on which the curves can differ."))

@@ -87,7 +87,7 @@ internal/oltp              : core harness/levels harness/mvcc harness/workload i
 internal/oltp/cpuwork      : internal/machine/live
 internal/oltp/internal/*   : core
 internal/tabulate          : harness/evidence internal/format
-internal/scaling           : harness/evidence internal/format
+internal/scaling           : harness/evidence internal/format internal/parameter
 internal/rank              : harness/pin harness/result harness/stats internal/format
 internal/verdict           : harness/result harness/stats internal/format internal/oltp internal/oltp/cpuwork internal/rank internal/parameter
 internal/scorecard         : harness/result harness/summary internal/format internal/oltp internal/parameter internal/rank internal/verdict
@@ -146,7 +146,7 @@ docs/figures               :
 paper                      : variants harness harness/* internal/format internal/parameter internal/scaling internal/scorecard internal/verdict internal/tabulate
 cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
-cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
+cli/internal/predict       : internal/machine internal/machine/job internal/format internal/parameter harness/evidence harness/result harness/stats
 cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/horizon internal/lag internal/lifecycle
@@ -160,7 +160,7 @@ cli/internal/build         : cli/internal/instrument internal/gotool internal/pa
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/rank internal/recorder internal/scorecard internal/verdict internal/stack internal/parameter
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/rank internal/recorder internal/scaling internal/scorecard internal/verdict internal/stack internal/parameter
 cli/internal/command       : variants harness/workload cli/internal/command/*
 cli/xidtest                : core core/timestamp core/xids variants harness/stress cli/internal/build cli/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
 cli                        : variants cli/internal/command

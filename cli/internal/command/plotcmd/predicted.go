@@ -12,11 +12,12 @@ import (
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/scaling"
 )
 
 // drawPrediction writes the slides of a prediction that was read from path.
 func (f *plotFlags) drawPrediction(inv *base.Invocation, path string, file *evidence.File) error {
-	slides, err := f.slides(file)
+	slides, err := f.slides(scaling.Validated(file))
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("%s: %w", path, err))
 	}

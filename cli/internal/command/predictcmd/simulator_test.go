@@ -86,6 +86,28 @@ func TestSimulator(t *testing.T) {
 			}
 		}
 	})
+	t.Run("padding and group clears get only credible figures", func(t *testing.T) {
+		on := func(name, variants, load string, cores ...int) []evidence.Curve {
+			usual := profile
+			defer func() { profile = usual }()
+			if profile, err = predict.LoadProfile(name); err != nil {
+				t.Fatal(err)
+			}
+			return sweep(variants, load, cores...).Curves
+		}
+		const measured = 3.6 // the gain of padding in docs/report.md
+		for _, name := range predict.Profiles() {
+			curves := on(name, "epoch,epoch/padding=false", "autocommit", 1, 2)
+			gain, withheld := curves[0].Last().Rate/curves[1].Last().Rate, curves[1].Last().Cores == 1
+			if withheld == (name == "graviton2") || !withheld && (gain < measured/1.5 || gain > measured*1.5) {
+				t.Errorf("%s: %+v", name, curves)
+			}
+		}
+		curves := on("graviton2", "rwmutex,procarray", predictedSessions+"/work=20us", 16, 32)
+		if curves[0].Last().Cores != 32 || curves[1].Last().Cores != 16 {
+			t.Errorf("%+v", curves)
+		}
+	})
 	t.Run("work adds pipeline to the default variants", func(t *testing.T) {
 		inv.Variants = base.OwnVariants
 		other, err := base.BuildSimulator(t.Context(), inv, &base.SimulatorFlags{With: f.With, Work: true})

@@ -1,0 +1,82 @@
+package plot
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/result"
+	"xidlab/internal/machine"
+	"xidlab/internal/test/scorecardtest"
+)
+
+// bars lists those of a chart, which must have no lines.
+func bars(t *testing.T, r *result.Run, name string) (text string) {
+	t.Helper()
+	charts, err := Select(Charts(r), name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, legible := charts[0].Slide()
+	if c.bars == nil || c.logBars() || !legible {
+		t.Errorf("%s has the bars %v, legible: %v", name, c.bars, legible)
+	}
+	for _, p := range c.panels {
+		for _, l := range p.lines {
+			for _, pt := range l.points {
+				text += fmt.Sprintf("%s %.3g; ", l.name, pt.y)
+			}
+		}
+	}
+	return text
+}
+
+func TestCategoriesAreBars(t *testing.T) {
+	r := runOf(t, "rwmutex txn 2 2, epoch txn 2 4, epoch/padding=false txn 2 1")
+	if got := bars(t, r, "sweep-padding"); got != "rwmutex 2; epoch, padding=true 4; epoch, padding=false 1; " {
+		t.Error(got)
+	}
+	r.Rows[0].BytesPerOp, r.Rows[1].BytesPerOp = 40, 0.2
+	if got := bars(t, r, "memory-bytes"); got != "rwmutex 40; epoch 0.2; epoch/padding=false 0; " {
+		t.Error(got)
+	}
+	r.Rows = []result.Row{scorecardtest.Row("epoch", "txn", 2, 1, 1), scorecardtest.Row("epoch", "txn", 2, 1, 3)}
+	r.Rows[1].Pinned, r.RanksByStore, r.Facts = true, true, &result.RunFacts{Named: true}
+	if got := bars(t, r, "scorecard"); got != "unpinned, gc ballast 2; pinned, gc ballast 6; " {
+		t.Error(got)
+	}
+}
+
+func TestTheSlideOfAPredictionHasFewLines(t *testing.T) {
+	p := &evidence.Prediction{Machine: evidence.Profile{Name: "chip", Levels: []machine.Level{{Cores: 8}}}}
+	gains := map[string]float64{"rwmutex": 2, "sharded": 7.7, "epoch": 8, "mine": 7.2}
+	for _, v := range append(slices.Clone(familiar), "mine") {
+		c := evidence.Curve{Variant: v, Workload: "w", Unit: "op", Work: 2 * time.Microsecond}
+		for i, rate := range []float64{4e5, 4e5 * max(gains[v], 1)} {
+			c.Points = append(c.Points, evidence.Point{Cores: 1 + 7*i, Rate: rate, Low: rate / 2, High: rate * 2})
+		}
+		p.Curves = append(p.Curves, c)
+	}
+	p.Failures = []result.Failure{{Variant: "broken", Workload: "w"}}
+	p.Withheld = []evidence.Withheld{{Variant: "osic", Workload: "w", From: 16}, {Variant: "mine", Workload: "w", From: 16}}
+	page := Predicted(&evidence.File{Prediction: p, Designs: result.Designs{{Variant: "mine", Source: "1"}}}, nil)[0]
+	slide, legible := page.Slide()
+	var lines []string
+	for _, l := range slide.panels[0].lines {
+		lines = append(lines, fmt.Sprintf("%s %.2g", l.name, l.points[1].y))
+	}
+	if got := strings.Join(lines, "; "); got != "ideal 4; rwmutex 0.8; sharded, epoch 3.1; mine 2.9" || !legible {
+		t.Errorf("the slide has %s; legible: %v", got, legible)
+	}
+	drawn := record(slide)
+	if caption := drawn.caption(t); len(drawn.texts[titleSize]) != 1 || !strings.HasPrefix(slide.title, "PREDICTED") ||
+		!strings.Contains(caption, "No figure for mine from 16") || !strings.Contains(caption, "contract: broken") {
+		t.Errorf("the title is %q, and the caption %q", slide.title, caption)
+	}
+	if len(page.Series()) != len(p.Curves) {
+		t.Errorf("the page has only %v", page.Series())
+	}
+}
