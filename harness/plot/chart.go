@@ -52,6 +52,8 @@ type Chart struct {
 	columns         int
 	slideDPI        int    // or 0 if it is no slide
 	asSlide         *Chart // if not nil, what a slide shows instead
+
+	toLog func(*Chart) // if not nil, turns a copy of linear bars into what [Select] returns for the suffix -log
 }
 
 // A figure is what the points of a chart are the values of.

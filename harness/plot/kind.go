@@ -76,6 +76,12 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 		if wanted {
 			list = append(list, c)
 		}
+		if name := c.Name + "-log"; c.toLog != nil && slices.Contains(names, name) {
+			t := *c
+			t.bars, t.figure.log = nil, true
+			c.toLog(&t)
+			list, used[name] = append(list, &t), true
+		}
 		if t := c.Twin(); t != nil && slices.Contains(names, t.Name) {
 			list, used[t.Name] = append(list, t), true
 		}

@@ -57,7 +57,10 @@ func (d *drawing) counted(name, title, what, unit string, floor float64, of func
 		return nil // nothing to see
 	}
 	if len(c.categories) == 1 { // a table of one line would leave a slide empty
-		c.bars, c.figure.log, c.figure.floor, c.caption[0] = largeBars, false, 0, "Over all samples of "+c.categories[0]+"."
+		caption := slices.Clone(c.caption)
+		c.toLog = func(t *Chart) { t.figure.floor, t.caption = floor, caption }
+		c.bars, c.figure.log, c.figure.floor = largeBars, false, 0
+		c.caption[0] = "Over all samples of " + c.categories[0] + "."
 	}
 	return c.dotted("workload")
 }

@@ -1,12 +1,15 @@
 package plot
 
 import (
+	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot/vg"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/format"
 	"xidlab/internal/scaling"
 )
 
@@ -19,12 +22,17 @@ func predictedSlide(page Chart, f *evidence.File, looks map[string]look) *Chart 
 	c := &page
 	c.title, c.subtitle, c.columns = "PREDICTED throughput "+scaling.Conditions(m), scaling.Finding(m), 1
 	c.yLabel = "million " + m.Curves[0].Unit + "s per second"
-	c.panels = []panel{{lines: append([]line{ideal(m)}, merged(predictedLines(m, looks))...)}}
+	lines, others := merged(predictedLines(m, looks))
+	c.panels = []panel{{lines: append([]line{ideal(m)}, lines...)}}
 	c.tickCores(evidence.Longest(m.Curves).Last().Cores)
 
 	c.caption = []string{"PREDICTED, not measured. Shading marks the error band.", scaling.UpperLimit}
 	if slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
 		c.caption[0] += " ? marks a figure that did not settle."
+	}
+	c.caption = append(c.caption, others...)
+	if left := len(scaling.Machines(m.Prediction, c.Workload)[0].Curves) - len(m.Curves); left > 0 {
+		c.caption[0] += " The report has " + format.Plural(left, "further variant") + "."
 	}
 	var shown []string
 	for _, curve := range m.Curves {
@@ -63,8 +71,11 @@ func ideal(m scaling.Machine) line {
 	return l
 }
 
-// merged gives the first of several coinciding lines the names of all.
-func merged(lines []line) (list []line) {
+// merged gives the first of several coinciding lines the names of all. Names that would make the label too long go
+// into a sentence for the caption.
+func merged(lines []line) (list []line, caption []string) {
+	const longestLabel = 32
+	var others [][]string
 	near := func(a, b point) bool {
 		return math.Abs(math.Log(a.y/b.y)) <= math.Log(coincide) && a.hollow == b.hollow
 	}
@@ -73,10 +84,17 @@ func merged(lines []line) (list []line) {
 			return first.remark == l.remark && slices.EqualFunc(first.points, l.points, near)
 		}
 		if i := slices.IndexFunc(list, same); i >= 0 {
-			list[i].name += ", " + l.name
+			others[i] = append(others[i], l.name)
 		} else {
-			list = append(list, l)
+			list, others = append(list, l), append(others, nil)
 		}
 	}
-	return list
+	for i, l := range list {
+		list[i].name = strings.Join(append([]string{l.name}, others[i]...), ", ")
+		if len(list[i].name) > longestLabel && len(others[i]) > 0 {
+			list[i].name = fmt.Sprint(l.name, " and ", len(others[i]), " more")
+			caption = append(caption, "The line of "+l.name+" also stands for "+format.List(others[i], "and")+".")
+		}
+	}
+	return list, caption
 }

@@ -43,6 +43,13 @@ func TestCategoriesAreBars(t *testing.T) {
 	if got := bars(t, r, "memory-bytes"); got != "rwmutex 40; epoch 0.2; epoch/padding=false 0; " {
 		t.Error(got)
 	}
+	for name, file := range map[string]string{"sweep-padding": "sweep-padding-log", "memory-bytes": "memory-bytes"} {
+		charts, err := Select(Charts(r), name+"-log", name+"-linear")
+		if err != nil || len(charts) != 2 || charts[1].Name != file || !charts[1].figure.log || charts[0].figure.log {
+			t.Fatalf("%s lacks a scale: %v", name, err)
+		}
+		record(charts[1])
+	}
 	r.Rows = []result.Row{scorecardtest.Row("epoch", "txn", 2, 1, 1), scorecardtest.Row("epoch", "txn", 2, 1, 3)}
 	r.Rows[1].Pinned, r.RanksByStore, r.Facts = true, true, &result.RunFacts{Named: true}
 	if got := bars(t, r, "scorecard"); got != "unpinned, gc ballast 2; pinned, gc ballast 6; " {
@@ -78,5 +85,25 @@ func TestTheSlideOfAPredictionHasFewLines(t *testing.T) {
 	}
 	if len(page.Series()) != len(p.Curves) {
 		t.Errorf("the page has only %v", page.Series())
+	}
+}
+
+func TestOnlyLinesWithTheSameDoubtsAreMerged(t *testing.T) {
+	long := strings.Repeat("x", 30)
+	at := func(name string, y float64, hollow bool) line {
+		return line{name: name, points: []point{{y: y, hollow: hollow}}}
+	}
+	remarked := at("remarked", 1, false)
+	remarked.remark = "hypothetical"
+	lines, caption := merged([]line{
+		at("a", 1, false), at("unsteady", 1, true), remarked, at("b", 1, false), at("c", 2, false), at(long, 2, false),
+	})
+	var got []string
+	for _, l := range lines {
+		got = append(got, l.name)
+	}
+	want := []string{"a, b", "unsteady", "remarked", "c and 1 more", "The line of c also stands for " + long + "."}
+	if got = append(got, caption...); !slices.Equal(got, want) {
+		t.Errorf("got %q", got)
 	}
 }

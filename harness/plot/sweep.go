@@ -139,6 +139,7 @@ func (d *drawing) fillSweeps(c *Chart, sweeps []verdict.Sweep, samples string,
 	}
 	if x.words { // a line would suggest values in between
 		c.grouped, c.bars, c.figure.log, c.figure.fixed = true, largeBars, false, true
+		c.toLog = func(t *Chart) { t.Name += "-log" }
 		if len(c.panels) > 1 {
 			c.bars = smallBars
 		}

@@ -35,25 +35,31 @@ func Conditions(m Machine) string {
 }
 
 // comparison relates the fastest to the slowest setting of one design, among those that reach the most cores. It
-// returns "" for several designs, or if no two curves get that far.
+// returns "" for several designs, or if no two curves get that far. It ranks no settings whose error bands overlap.
 func comparison(m Machine) string {
 	cores := evidence.Longest(m.Curves).Last().Cores
 	ends := slices.DeleteFunc(slices.Clone(m.Curves), func(c evidence.Curve) bool { return c.Last().Cores < cores })
 	design := parameter.Base(m.Curves[0].Variant)
-	if len(ends) < 2 || slices.ContainsFunc(m.Curves, func(c evidence.Curve) bool { return parameter.Base(c.Variant) != design }) {
+	if len(ends) < 2 || slices.ContainsFunc(m.Variants(), func(v string) bool { return parameter.Base(v) != design }) {
 		return ""
 	}
 	byRate := func(a, b evidence.Curve) int { return cmp.Compare(b.Last().Rate, a.Last().Rate) }
 	slices.SortStableFunc(ends, byRate)
 	best, worst := ends[0], ends[len(ends)-1]
-	verb, remark := " has ", doubt(best.Last(), worst.Last())
-	if best.Last().Low <= worst.Last().High {
+	remark := doubt(best.Last(), worst.Last())
+	switch {
+	case best.Last().Low <= worst.Last().High:
 		remark += ", but their error bands overlap"
+	case best.Last().Low <= ends[1].Last().High:
+		remark += ", and its error band overlaps that of " + ends[1].Variant
 	}
-	if len(ends) > 2 {
-		verb = " is fastest, with "
+	reaches := func(v string) bool {
+		return slices.ContainsFunc(ends, func(c evidence.Curve) bool { return c.Variant == v })
 	}
-	return "with " + format.Plural(cores, "core") + ", " + best.Variant + verb +
+	if short := slices.DeleteFunc(m.Variants(), reaches); len(short) > 0 {
+		remark += "; there is no such figure for " + format.List(short, "or")
+	}
+	return "with " + format.Plural(cores, "core") + ", " + best.Variant + " has " +
 		format.Significant(best.Last().Rate/worst.Last().Rate, 2) + "× the throughput of " + worst.Variant + remark
 }
 
@@ -105,10 +111,15 @@ func (m Machine) outcome(c evidence.Curve, s string) string {
 		return "stop" + s + " scaling at " + between + cores(p) + doubt(c.Points[at], next)
 	case !keepsPace(first, last):
 		peak := slices.MaxFunc(c.Points, func(a, b evidence.Point) int { return cmp.Compare(a.Rate, b.Rate) })
+		if peak.Cores > first.Cores && keepsPace(first, peak) {
+			return "peak" + s + " at " + cores(peak) + doubt(peak, last)
+		}
 		return "gain" + s + " only " + format.Significant(peak.Rate/first.Rate, 2) + "× from " +
 			fmt.Sprint(first.Cores, " to ") + cores(peak) + doubt(first, peak)
-	case m.endsEarly(c.Variant) || len(c.Points) == 1:
+	case m.endsEarly(c.Variant):
 		return "get" + s + " no figure beyond " + cores(last)
+	case len(c.Points) == 1:
+		return "get" + s + " a single figure, for " + cores(last)
 	}
 	return "scale" + s + " to " + cores(last) + doubt(first, last)
 }

@@ -18,7 +18,7 @@ func predicted(text string) *evidence.File {
 		name, curves, _ := strings.Cut(strings.TrimSpace(part), ":")
 		p := &evidence.Prediction{Machine: evidence.Profile{Name: name}}
 		p.Machine.Validated.Cores = 64
-		p.Curves = []evidence.Curve{{Variant: "other", Workload: "another"}}
+		p.Curves = []evidence.Curve{{Variant: strings.Fields(curves)[0], Workload: "another"}}
 		for line := range strings.SplitSeq(curves, ";") {
 			fields := strings.Fields(line)
 			c := evidence.Curve{Variant: fields[0], Workload: "w", Work: 1250 * time.Nanosecond}
@@ -72,7 +72,8 @@ func TestAnswer(t *testing.T) {
 		"a: x 1=1 32=32 33=31":                 "a: x scales to 33 cores",
 		"a: x 1=1 2=2 4=2?":                    "a: x stops scaling at 2 cores (unsteady)",
 		"a: x 1=1 2=2? 4=2":                    "a: x stops scaling at 2 cores (unsteady)",
-		"a: x 1=1":                             "a: x gets no figure beyond 1 core",
+		"a: x 1=1":                             "a: x gets a single figure, for 1 core",
+		"a: x 1=1 4=3.3 6=2":                   "a: x peaks at 4 cores",
 		"a: x 1=1 2=2 large":                   "a: x gets no figure beyond 2 cores",
 		"a: x 1=1 2=2 elsewhere":               "a: x scales to 2 cores",
 		"a: x 1=1 2=2 busy":                    "a: x gets no figure beyond 2 cores",
@@ -84,8 +85,10 @@ func TestAnswer(t *testing.T) {
 		"a: x" + four + " | b: x" + four:       "a: x stops scaling at 4 cores",
 
 		"a: x/n=1 1=1 8=2; x 1=1 8=8": "a: with 8 cores, x has 4× the throughput of x/n=1",
-		"a: x/n=1 1=1 8=4; x/n=2 1=1 8=8; x/n=3 1=1 8=6; x/n=4 1=9 busy": "a: with 8 cores, x/n=2 is fastest, " +
-			"with 2× the throughput of x/n=1, but their error bands overlap",
+		"a: x/n=1 1=1 8=4; x/n=2 1=1 8=8; x/n=3 1=1 8=6; x/n=4 1=9 busy": "a: with 8 cores, x/n=2 has " +
+			"2× the throughput of x/n=1, but their error bands overlap; there is no such figure for x/n=4",
+		"a: x/n=1 8=1; x/n=2 8=8; x/n=3 8=7": "a: with 8 cores, x/n=2 has 8× the throughput of x/n=1, " +
+			"and its error band overlaps that of x/n=3",
 		"a: x 1=1 8=8; x/n=1 1=1 busy": "a: x scales to 8 cores; x/n=1 gets no figure beyond 1 core",
 	} {
 		if got := Answer(Lead(predicted(text), "w")); got != "Predicted at 1.25 µs on "+want+"." {

@@ -28,7 +28,7 @@ func changes(v *verdict.Verdict) (list []string) {
 			answer = "Pinning makes little difference"
 		}
 		list = append(list, fmt.Sprintf("%s: with gc %s, %s has %s its unpinned throughput%s.%s", answer, c.With.GC, c.Of,
-			times(c.Figure, true), scope, when(!c.Clear() && !c.Slight(), " Take more samples with -slices 100.")))
+			times(c.Figure, true), scope, when(i == 0 && !c.Clear() && !c.Slight(), " Take more samples with -slices 100.")))
 	}
 	return list
 }

@@ -1,6 +1,8 @@
 package scorecard
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -75,4 +77,20 @@ func TestTheVerdictNamesClearDifferencesInGarbage(t *testing.T) {
 
 func TestSettingsOfOneDesignShareTheirName(t *testing.T) {
 	says(t, answer(namedRun("a 2 rwmutex=1 s/n=1=2 s/n=16=2 s/m=4=2")), "Choose s/n=1, 16 or s/m=4: |s/n=1, 16 and s/m=4 tie")
+}
+
+func TestModesCostLittleMoreThanTheirRows(t *testing.T) {
+	allocations := func(workloads int) float64 {
+		r := inModes("1", "2")
+		for _, row := range slices.Clone(r.Rows) {
+			for i := range workloads {
+				row.Workload = fmt.Sprint("w", i)
+				r.Rows = append(r.Rows, row)
+			}
+		}
+		return testing.AllocsPerRun(1, func() { says(t, answer(r), "Pinning pays") })
+	}
+	if few, many := allocations(5), allocations(50); many > 14*few {
+		t.Errorf("ten times the workloads take %.0f allocations instead of %.0f", many, few)
+	}
 }

@@ -26,7 +26,7 @@ func TestPredictionWithWorkBeginsWithItsAnswer(t *testing.T) {
 		strings.Count(out, "txn: predicted") != 1 || strings.Count(out, "work=20us: predicted") != 4 {
 		t.Error(out)
 	}
-	contains(t, out, "upper limit", "also have other machines", "graviton2 has no time stamp counter")
+	contains(t, out, "upper limit", "machines whose curves can differ", "graviton2 has no time stamp counter")
 	plots, _ := filepath.Glob("results/*/*-predicted-session-guarded-work-20us.svg")
 	saved, _ := filepath.Glob("results/*/*-prediction.json")
 	if len(plots) != 1 || len(saved) != 1 {

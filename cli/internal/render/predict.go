@@ -19,7 +19,7 @@ func Prediction(w io.Writer, f *evidence.File) {
 		fmt.Fprint(w, format.Paragraph("", 2, scaling.Answer(m)))
 	}
 	if len(p.Others) > 0 {
-		fmt.Fprint(w, format.Paragraph("", 2, "The tables below also have other machines, on which the curves can differ."))
+		fmt.Fprint(w, format.Paragraph("", 2, "The tables below have all variants, and machines whose curves can differ."))
 	}
 	if len(p.Curves) > 0 {
 		fmt.Fprintln(w, format.Paragraph("", 2, scaling.Scope))

@@ -17,7 +17,7 @@ import (
 
 // drawPrediction writes the slides of a prediction that was read from path.
 func (f *plotFlags) drawPrediction(inv *base.Invocation, path string, file *evidence.File) error {
-	slides, err := f.slides(scaling.Validated(file))
+	slides, err := f.slides(inv, scaling.Validated(file))
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("%s: %w", path, err))
 	}
@@ -32,7 +32,7 @@ func (f *plotFlags) drawPrediction(inv *base.Invocation, path string, file *evid
 }
 
 // slides returns the plots of a prediction that -kind and -variant select.
-func (f *plotFlags) slides(file *evidence.File) (slides []*plot.Chart, err error) {
+func (f *plotFlags) slides(inv *base.Invocation, file *evidence.File) (slides []*plot.Chart, err error) {
 	if f.mode != "" && f.mode != headlineMode || f.baseline != "" || f.extension() == ".csv" {
 		return nil, errors.New("a prediction has no modes, baseline or CSV table: give only -kind, -variant and a plot's name")
 	}
@@ -51,16 +51,18 @@ func (f *plotFlags) slides(file *evidence.File) (slides []*plot.Chart, err error
 			p.Failures = slices.DeleteFunc(p.Failures, func(x result.Failure) bool { return !slices.Contains(shown, x.Variant) })
 		}
 	}
-	names, kinds := []string(nil), flagset.Split(f.kinds)
+	var names []string
 	for _, c := range plot.Predicted(file, nil) {
-		if names = append(names, c.Name); len(kinds) == 0 || slices.Contains(kinds, c.Name) || slices.Contains(kinds, c.Kind) {
-			slide, _ := c.Slide()
-			slides = append(slides, slide)
+		slide, legible := c.Slide()
+		if names, slides = append(names, c.Name), append(slides, slide); !legible {
+			inv.Note("the text of " + c.Name + " is too small for a slide: select fewer variants with -variant")
 		}
 	}
 	if len(names) == 0 {
 		return nil, errors.New("the prediction has no curve: xbench report says why")
-	} else if len(slides) == 0 || len(slides) > 1 && plot.IsFile(f.extension()) {
+	}
+	slides, err = plot.Select(slides, flagset.Split(f.kinds)...)
+	if err != nil || len(slides) > 1 && plot.IsFile(f.extension()) {
 		return nil, fmt.Errorf("select one plot of the prediction with -kind: %s", format.List(names, "or"))
 	}
 	return slides, nil
