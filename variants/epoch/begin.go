@@ -19,12 +19,35 @@ func (m *Manager) Begin() core.Xid {
 		cursor.Pass(x)
 		return x
 	}
+	return m.beginSlow(cursor, x)
+}
+
+func (m *Manager) beginSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	if !m.Ordered() {
+		// Like takeSlow, but shorter: an empty cursor has no block to try, and a single xid leaves it empty.
+		if x == core.None && m.xids.IsClose(m.PeekNext(), m.scanned()) {
+			if single := m.beginSingle(); single != core.None {
+				return single
+			}
+		}
 		if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
 			return taken
 		}
 	}
 	return m.beginBlock(cursor, x)
+}
+
+// beginSingle is the fast path of [Manager.takeSlow] while scans stay close. It returns None if one has sealed its xid.
+func (m *Manager) beginSingle() core.Xid {
+	m.prepare()
+	x := m.xids.Single()
+	if m.requestFor(m.log.Current(), x+1) != noRequest {
+		m.allocated(x, x+1) // I4
+	}
+	if m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || m.xids.IsFirst(x) { // I11
+		return x
+	}
+	return core.None
 }
 
 // beginBlock allocates a block for the cursor, and begins the block's first xid.

@@ -14,7 +14,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	pin := m.oldestPin()
 	oldest := m.guards.OldestSince(m.passed.Load()) // I7: every guard from Retain, present or future, has at least this CSN
 	next := m.PeekNext()
-	if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
+	if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(h, reached) {
 		h = reached.Xid
 	}
 	// Read the pins again: an xid may have been pinned after the first read, and then passed by the scan because it
@@ -35,11 +35,11 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 //
 // A vacuum that gives up leaves m.passed raised. RetainSnapshot may then refuse more snapshots than necessary, but only
 // ones that a horizon could have passed, which the contract allows.
-func (m *Manager) publish(reached commitlog.Horizon) bool {
+func (m *Manager) publish(from core.Xid, reached commitlog.Horizon) bool {
 	counter.RaiseTo(&m.passed, reached.CSN)
 	if m.guards.OldestRetained() < reached.CSN {
 		return false
 	}
-	counter.RaiseTo(&m.horizon, uint64(reached.Xid))
+	m.raise(&m.horizon, from, reached.Xid)
 	return true
 }

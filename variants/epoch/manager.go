@@ -15,6 +15,7 @@ import (
 	"xidlab/variants/epoch/internal/guards"
 	"xidlab/variants/epoch/internal/placement"
 	"xidlab/variants/epoch/internal/status"
+	"xidlab/variants/internal/backoff"
 )
 
 // A Manager is a lock-free snapshot manager with every optional capability of package core. It is
@@ -49,6 +50,8 @@ type Manager struct {
 	// gapsLeft is the number of gaps that remained after ObserveCommitted last compacted the log.
 	// The maintenance mutex protects it.
 	gapsLeft sync.Cell[uint64]
+
+	turns backoff.Turns // of the scans that race for oldest or horizon
 }
 
 var _ core.Collapser = (*Manager)(nil) // TestCapabilities checks those that all variants have

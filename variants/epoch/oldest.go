@@ -2,6 +2,7 @@ package epoch
 
 import (
 	"xidlab/core"
+	"xidlab/internal/sync/atomic"
 	"xidlab/variants/epoch/internal/counter"
 	"xidlab/variants/epoch/internal/status"
 )
@@ -11,19 +12,25 @@ import (
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	from := core.Xid(m.oldest.Load())
 	d := m.log.Current()
-	s := d.Segment(from)
+	s, w := d.Segment(from), status.Word(status.Reserved)
 	if c := d.Cell(s, from); c != nil && d.Gapless() { // fast path: the previous result is still active
-		if w := status.Word(c.Load()); w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
+		if w = status.Word(c.Load()); w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
 			return from, true
 		}
 	}
-	return m.oldestSlow(from)
+	next := m.PeekNext()
+	// A single new xid needs no scan. If w is finished, so is from, even in a reused array: only finished xids are
+	// compacted. w was read first, so all allocated xids had finished at the load of next.
+	if next == from+1 && !w.Unfinished() {
+		m.raise(&m.oldest, from, next)
+		return core.None, false
+	}
+	return m.oldestSlow(from, next)
 }
 
-func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
-	next := m.PeekNext()
+func (m *Manager) oldestSlow(from, next core.Xid) (x core.Xid, active bool) {
 	// I9: load each directory after reading the allocator, so that it has every gap below the scan's limit.
-	for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) {
+	for x = m.log.Current().SkipFinished(from, next); !active; x, active = m.log.Current().FirstActive(x, next) {
 		if x < next {
 			continue
 		}
@@ -38,8 +45,17 @@ func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
 			break
 		}
 	}
-	if counter.RaiseTo(&m.oldest, uint64(x)); !active {
+	if m.raise(&m.oldest, from, x); !active {
 		return core.None, false
 	}
 	return x, true
+}
+
+// raise moves the mark of a scan to its result. The scan has loaded the mark as from. If another scan has moved it
+// since, the two have collided. The mark is loaded first, because even a CAS that fails takes the cache line.
+func (m *Manager) raise(mark *atomic.Uint64, from, to core.Xid) {
+	if to > from && (mark.Load() != uint64(from) || !mark.CompareAndSwap(uint64(from), uint64(to))) {
+		counter.RaiseTo(mark, uint64(to)) // I8: the other scan may have stopped below this result
+		m.turns.Collided(uint64(to), mark)
+	}
 }

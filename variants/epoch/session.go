@@ -64,19 +64,9 @@ func (s *session) Begin() (core.Xid, error) {
 	return s.xid, nil
 }
 
-// takeSingle is the fast path of [Manager.takeSlow] while scans stay close. It fails if one has sealed its xid.
 func (s *session) takeSingle() bool {
-	m := s.m
-	m.prepare()
-	x := m.xids.Single()
-	if m.requestFor(m.log.Current(), x+1) != noRequest {
-		m.allocated(x, x+1) // I4
-	}
-	if m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || m.xids.IsFirst(x) { // I11
-		s.xid = x
-		return true
-	}
-	return false
+	s.xid = s.m.beginSingle()
+	return s.xid != core.None
 }
 
 // takeOwn begins the cursor's xid x. If that fails, the session gives up its block.

@@ -8,12 +8,15 @@ import (
 // OldestActive implements [core.Manager] in O(shards), and normally takes no lock.
 //
 // A finished Xid stays finished. So if the result of oldestUnfinished is still unfinished after next was read, it was
-// the smallest unfinished Xid at that moment.
+// the smallest unfinished Xid at that moment. The result is fixed before any wait, and no lock is held during it.
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	for range ledger.CollectTries {
 		x := m.oldestUnfinished()
 		bound := m.bound()
 		if m.shard(x).oldest() == x {
+			if x < bound && bound-x <= 2 { // so young an Xid shows that a thread is writing the lines of this scan
+				m.turns.Collided(uint64(bound), &m.next)
+			}
 			return activeBelow(x, bound)
 		}
 	}

@@ -110,10 +110,11 @@ variants/epoch/internal/allocator  : core internal/sync internal/sync/atomic var
 variants/epoch/internal/guards     : core internal/sync/atomic variants/epoch/internal/clock variants/epoch/internal/counter variants/epoch/internal/placement variants/epoch/internal/sizes
 variants/epoch/internal/prunes     : core variants/epoch/internal/clock variants/epoch/internal/guards variants/epoch/internal/status
 variants/epoch/internal/commitlog  : core internal/sync internal/sync/atomic internal/invariants variants/epoch/internal/*
-variants/epoch                     : core core/ssi internal/sync internal/sync/atomic internal/invariants internal/tsc variants/epoch/internal/*
+variants/epoch                     : core core/ssi internal/sync internal/sync/atomic internal/invariants internal/tsc variants/internal/backoff variants/epoch/internal/*
+variants/internal/backoff  : internal/sync internal/sync/atomic
 variants/internal/slots    : core internal/sync internal/sync/atomic
 variants/internal/*        : core core/timestamp internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/mutation/fault internal/mutation variants/internal/*
-variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc variants/internal/slots
+variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc variants/internal/backoff variants/internal/slots
 variants                   : core core/ssi core/timestamp variants/* internal/parameter
 harness/explore            : core internal/follow internal/calllog internal/sched internal/format internal/horizon internal/lifecycle internal/onerow internal/stack
 harness/check              : core harness/* internal/format internal/horizon

@@ -53,8 +53,8 @@ func TestGenerated(t *testing.T) {
 func checkCopy(t *testing.T, dir, copied string, source []byte) {
 	t.Helper()
 	const generated = "xidlab/variants/internal/mutants/generated/"
-	const slots = "xidlab/variants/internal/slots" // it has no copy
-	imports := strings.NewReplacer(slots, slots, "xidlab/core/ssi", generated+"ssi", "xidlab/internal/ledger/contract", generated+"contract", "xidlab/variants/", generated)
+	const shared = "xidlab/variants/internal/" // these have no copy
+	imports := strings.NewReplacer(shared, shared, "xidlab/core/ssi", generated+"ssi", "xidlab/internal/ledger/contract", generated+"contract", "xidlab/variants/", generated)
 	want, err := format.Source([]byte(generatedHeader + imports.Replace(string(source))))
 	if err != nil {
 		t.Fatal(err)

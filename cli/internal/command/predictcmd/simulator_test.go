@@ -108,6 +108,23 @@ func TestSimulator(t *testing.T) {
 			t.Errorf("%+v", curves)
 		}
 	})
+	t.Run("two threads that scan after each commit take turns", func(t *testing.T) {
+		slow, err := predict.LoadProfile("graviton2")
+		if err != nil {
+			t.Fatal(err)
+		}
+		s := predict.Settings{Machine: slow, Seed: 1, Seeds: 1, Length: 1}
+		loads := []predict.Workload{{Name: "txn-horizon/oldest=active"}, {Name: "session-horizon"}}
+		p, err := predict.Sweep(t.Context(), sim.Run, s, []string{"epoch"}, loads, []int{1, 2})
+		if err != nil || len(p.Curves) != len(loads) {
+			t.Fatal(p, err)
+		}
+		for _, c := range p.Curves {
+			if c.Last().Cores != 2 || c.Last().Rate < 0.8*c.Points[0].Rate {
+				t.Errorf("%+v", c)
+			}
+		}
+	})
 	t.Run("work adds pipeline to the default variants", func(t *testing.T) {
 		inv.Variants = base.OwnVariants
 		other, err := base.BuildSimulator(t.Context(), inv, &base.SimulatorFlags{With: f.With, Work: true})

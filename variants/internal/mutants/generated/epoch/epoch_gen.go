@@ -16,6 +16,7 @@ import (
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 	"xidlab/internal/tsc"
+	"xidlab/variants/internal/backoff"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/allocator"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/clock"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/commitlog"
@@ -38,12 +39,35 @@ func (m *Manager) Begin() core.Xid {
 		cursor.Pass(x)
 		return x
 	}
+	return m.beginSlow(cursor, x)
+}
+
+func (m *Manager) beginSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	if !m.Ordered() {
+		if x == core.None && m.xids.IsClose(m.PeekNext(), m.scanned()) {
+			if single := m.beginSingle(); fault.On == "epoch/begin-single-sealed" && (true) ||
+				fault.On != "epoch/begin-single-sealed" && (single != core.None) {
+				return single
+			}
+		}
 		if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
 			return taken
 		}
 	}
 	return m.beginBlock(cursor, x)
+}
+
+func (m *Manager) beginSingle() core.Xid {
+	m.prepare()
+	x := m.xids.Single()
+	if m.requestFor(m.log.Current(), x+1) != noRequest {
+		m.allocated(x, x+1)
+	}
+	if fault.On == "epoch/session-single-sealed" && (m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || true) ||
+		fault.On != "epoch/session-single-sealed" && (m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || m.xids.IsFirst(x)) {
+		return x
+	}
+	return core.None
 }
 
 func (m *Manager) beginBlock(cursor *allocator.Cursor, old core.Xid) core.Xid {
@@ -784,8 +808,8 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			d = m.log.Current()
 		}
 	}
-	if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); fault.On == "epoch/horizon-falls-in-gap" && (m.publish(reached)) ||
-		fault.On != "epoch/horizon-falls-in-gap" && (reached.Xid > h && m.publish(reached)) {
+	if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); fault.On == "epoch/horizon-falls-in-gap" && (m.publish(h, reached)) ||
+		fault.On != "epoch/horizon-falls-in-gap" && (reached.Xid > h && m.publish(h, reached)) {
 		h = reached.Xid
 	}
 	if fault.On == "epoch/pins-read-once" {
@@ -802,7 +826,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	}
 }
 
-func (m *Manager) publish(reached commitlog.Horizon) bool {
+func (m *Manager) publish(from core.Xid, reached commitlog.Horizon) bool {
 	if fault.On == "epoch/horizon-untouched" {
 		if m.guards.OldestRetained() < reached.CSN {
 			return false
@@ -822,7 +846,7 @@ func (m *Manager) publish(reached commitlog.Horizon) bool {
 	if fault.On == "epoch/horizon-overwritten" {
 		m.horizon.Store(uint64(reached.Xid))
 	} else {
-		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
+		m.raise(&m.horizon, from, reached.Xid)
 	}
 	return true
 }
@@ -910,6 +934,7 @@ type Manager struct {
 	guards      guards.Table
 	maintenance sync.Mutex
 	gapsLeft    sync.Cell[uint64]
+	turns       backoff.Turns
 }
 
 var _ core.Collapser = (*Manager)(nil)
@@ -971,22 +996,43 @@ func (m *Manager) Fallback() error {
 
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	from := core.Xid(m.oldest.Load())
-	d := m.log.Current()
-	s := d.Segment(from)
-	if c := d.Cell(s, from); c != nil && d.Gapless() {
-		if w := status.Word(c.Load()); fault.On == "epoch/fast-oldest-trusts-reused" && (w.State() == status.InProgress && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
-			fault.On != "epoch/fast-oldest-trusts-reused" && (fault.On == "epoch/fast-oldest-unpushed" && (w.State() == status.InProgress && !s.Reused()) ||
-				fault.On != "epoch/fast-oldest-unpushed" && (fault.On == "epoch/fast-oldest-names-reserved" && (w.Unfinished() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
-					fault.On != "epoch/fast-oldest-names-reserved" && (w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())))) {
-			return from, true
+	if fault.On == "epoch/single-oldest-bound-first" {
+		next := m.PeekNext()
+		d := m.log.Current()
+		s, w := d.Segment(from), status.Word(status.Reserved)
+		if c := d.Cell(s, from); c != nil && d.Gapless() {
+			if w = status.Word(c.Load()); w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
+				return from, true
+			}
 		}
+		if next == from+1 && !w.Unfinished() {
+			m.raise(&m.oldest, from, next)
+			return core.None, false
+		}
+		return m.oldestSlow(from, next)
+	} else {
+		d := m.log.Current()
+		s, w := d.Segment(from), status.Word(status.Reserved)
+		if c := d.Cell(s, from); c != nil && d.Gapless() {
+			if w = status.Word(c.Load()); fault.On == "epoch/fast-oldest-trusts-reused" && (w.State() == status.InProgress && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
+				fault.On != "epoch/fast-oldest-trusts-reused" && (fault.On == "epoch/fast-oldest-unpushed" && (w.State() == status.InProgress && !s.Reused()) ||
+					fault.On != "epoch/fast-oldest-unpushed" && (fault.On == "epoch/fast-oldest-names-reserved" && (w.Unfinished() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
+						fault.On != "epoch/fast-oldest-names-reserved" && (w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())))) {
+				return from, true
+			}
+		}
+		next := m.PeekNext()
+		if fault.On == "epoch/single-oldest-unread" && (next == from+1) ||
+			fault.On != "epoch/single-oldest-unread" && (next == from+1 && !w.Unfinished()) {
+			m.raise(&m.oldest, from, next)
+			return core.None, false
+		}
+		return m.oldestSlow(from, next)
 	}
-	return m.oldestSlow(from)
 }
 
-func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
-	next := m.PeekNext()
-	for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) {
+func (m *Manager) oldestSlow(from, next core.Xid) (x core.Xid, active bool) {
+	for x = m.log.Current().SkipFinished(from, next); !active; x, active = m.log.Current().FirstActive(x, next) {
 		if x < next {
 			continue
 		}
@@ -1005,10 +1051,20 @@ func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
 			break
 		}
 	}
-	if counter.RaiseTo(&m.oldest, uint64(x)); !active {
+	if m.raise(&m.oldest, from, x); !active {
 		return core.None, false
 	}
 	return x, true
+}
+
+func (m *Manager) raise(mark *atomic.Uint64, from, to core.Xid) {
+	if to > from && (mark.Load() != uint64(from) || !mark.CompareAndSwap(uint64(from), uint64(to))) {
+		if fault.On == "epoch/lost-raise-dropped" {
+		} else {
+			counter.RaiseTo(mark, uint64(to))
+		}
+		m.turns.Collided(uint64(to), mark)
+	}
 }
 
 type Options struct {
@@ -1659,18 +1715,8 @@ func (s *session) Begin() (core.Xid, error) {
 }
 
 func (s *session) takeSingle() bool {
-	m := s.m
-	m.prepare()
-	x := m.xids.Single()
-	if m.requestFor(m.log.Current(), x+1) != noRequest {
-		m.allocated(x, x+1)
-	}
-	if fault.On == "epoch/session-single-sealed" && (m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || true) ||
-		fault.On != "epoch/session-single-sealed" && (m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || m.xids.IsFirst(x)) {
-		s.xid = x
-		return true
-	}
-	return false
+	s.xid = s.m.beginSingle()
+	return s.xid != core.None
 }
 
 func (s *session) takeOwn(x core.Xid) bool {
@@ -2094,4 +2140,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0xf3ca2ae92757a5cf
+const Edits = 0x6ff34c75342d50c0

@@ -18,6 +18,7 @@ import (
 	"xidlab/internal/mutation/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
+	"xidlab/variants/internal/backoff"
 	"xidlab/variants/internal/mutants/generated/ssi"
 )
 
@@ -695,6 +696,7 @@ type Manager struct {
 	_        [line]byte
 	horizon  sync.Mutex
 	claims   sync.Cell[claims]
+	turns    backoff.Turns
 }
 
 var (
@@ -925,6 +927,9 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 		bound := m.bound()
 		if fault.On == "sharded/oldest-shard-by-shard" && (true) ||
 			fault.On != "sharded/oldest-shard-by-shard" && (m.shard(x).oldest() == x) {
+			if x < bound && bound-x <= 2 {
+				m.turns.Collided(uint64(bound), &m.next)
+			}
 			return activeBelow(x, bound)
 		}
 	}
