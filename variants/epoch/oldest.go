@@ -12,12 +12,21 @@ import (
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	from := core.Xid(m.oldest.Load())
 	d := m.log.Current()
-	s, w := d.Segment(from), status.Word(status.Reserved)
+	s := d.Segment(from)
 	if c := d.Cell(s, from); c != nil && d.Gapless() { // fast path: the previous result is still active
-		if w = status.Word(c.Load()); w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
+		w := status.Word(c.Load())
+		if !w.Open() {
+			return m.oldestSlow(from, w)
+		}
+		if !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
 			return from, true
 		}
 	}
+	return m.oldestSlow(from, status.Word(status.Reserved))
+}
+
+// oldestSlow scans the log. w is the word of from, or any unfinished word.
+func (m *Manager) oldestSlow(from core.Xid, w status.Word) (x core.Xid, active bool) {
 	next := m.PeekNext()
 	// A single new xid needs no scan. If w is finished, so is from, even in a reused array: only finished xids are
 	// compacted. w was read first, so all allocated xids had finished at the load of next.
@@ -25,10 +34,6 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 		m.raise(&m.oldest, from, next)
 		return core.None, false
 	}
-	return m.oldestSlow(from, next)
-}
-
-func (m *Manager) oldestSlow(from, next core.Xid) (x core.Xid, active bool) {
 	// I9: load each directory after reading the allocator, so that it has every gap below the scan's limit.
 	for x = m.log.Current().SkipFinished(from, next); !active; x, active = m.log.Current().FirstActive(x, next) {
 		if x < next {

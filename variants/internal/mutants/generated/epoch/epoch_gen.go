@@ -996,42 +996,44 @@ func (m *Manager) Fallback() error {
 
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	from := core.Xid(m.oldest.Load())
-	if fault.On == "epoch/single-oldest-bound-first" {
-		next := m.PeekNext()
-		d := m.log.Current()
-		s, w := d.Segment(from), status.Word(status.Reserved)
-		if c := d.Cell(s, from); c != nil && d.Gapless() {
-			if w = status.Word(c.Load()); w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
+	d := m.log.Current()
+	s := d.Segment(from)
+	if c := d.Cell(s, from); c != nil && d.Gapless() {
+		if fault.On == "epoch/single-oldest-bound-first" {
+			next := m.PeekNext()
+			w := status.Word(c.Load())
+			if next == from+1 && !w.Unfinished() {
+				return core.None, false
+			}
+			if !w.Open() {
+				return m.oldestSlow(from, w)
+			}
+			if !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
 				return from, true
 			}
-		}
-		if next == from+1 && !w.Unfinished() {
-			m.raise(&m.oldest, from, next)
-			return core.None, false
-		}
-		return m.oldestSlow(from, next)
-	} else {
-		d := m.log.Current()
-		s, w := d.Segment(from), status.Word(status.Reserved)
-		if c := d.Cell(s, from); c != nil && d.Gapless() {
-			if w = status.Word(c.Load()); fault.On == "epoch/fast-oldest-trusts-reused" && (w.State() == status.InProgress && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
+		} else {
+			w := status.Word(c.Load())
+			if fault.On == "epoch/fast-oldest-names-reserved" && (!w.Unfinished()) ||
+				fault.On != "epoch/fast-oldest-names-reserved" && (!w.Open()) {
+				return m.oldestSlow(from, w)
+			}
+			if fault.On == "epoch/fast-oldest-trusts-reused" && (w.State() == status.InProgress && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
 				fault.On != "epoch/fast-oldest-trusts-reused" && (fault.On == "epoch/fast-oldest-unpushed" && (w.State() == status.InProgress && !s.Reused()) ||
-					fault.On != "epoch/fast-oldest-unpushed" && (fault.On == "epoch/fast-oldest-names-reserved" && (w.Unfinished() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
-						fault.On != "epoch/fast-oldest-names-reserved" && (w.Open() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())))) {
+					fault.On != "epoch/fast-oldest-unpushed" && (!s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()))) {
 				return from, true
 			}
 		}
-		next := m.PeekNext()
-		if fault.On == "epoch/single-oldest-unread" && (next == from+1) ||
-			fault.On != "epoch/single-oldest-unread" && (next == from+1 && !w.Unfinished()) {
-			m.raise(&m.oldest, from, next)
-			return core.None, false
-		}
-		return m.oldestSlow(from, next)
 	}
+	return m.oldestSlow(from, status.Word(status.Reserved))
 }
 
-func (m *Manager) oldestSlow(from, next core.Xid) (x core.Xid, active bool) {
+func (m *Manager) oldestSlow(from core.Xid, w status.Word) (x core.Xid, active bool) {
+	next := m.PeekNext()
+	if fault.On == "epoch/single-oldest-unread" && (next == from+1) ||
+		fault.On != "epoch/single-oldest-unread" && (next == from+1 && !w.Unfinished()) {
+		m.raise(&m.oldest, from, next)
+		return core.None, false
+	}
 	for x = m.log.Current().SkipFinished(from, next); !active; x, active = m.log.Current().FirstActive(x, next) {
 		if x < next {
 			continue
@@ -2140,4 +2142,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x6ff34c75342d50c0
+const Edits = 0xae0d1d92a5a4192f
