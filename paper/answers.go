@@ -55,7 +55,8 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 	ask("[Where does `epoch` lose?](paper/paper.md#84-where-does-it-lose)",
 		"In a replay of a PostgreSQL log, it has "+ranged(trace)+" the throughput of `hekaton`",
 		"if both get the same calls.",
-		"If every transaction asks for the oldest active xid, it has "+ranged(oldest)+" that of `rwmutex`.")
+		"If every transaction asks for the oldest active xid, it had "+ranged(oldest)+" that of `rwmutex` in our run.",
+		"That run lacks [the remedy](docs/epoch.md#frequent-horizons) which `epoch` has now.")
 	ask("What does it cost to [take no lock](paper/paper.md#long-runs)?",
 		"In one run of "+out.at("endured goroutines epoch")+" busy goroutines, the slowest transaction of `epoch` took",
 		endured("max")+" with `rwmutex`. The heap of `epoch` peaked at "+endured("heap")+".",
