@@ -50,16 +50,19 @@ func (m *Manager) oldestSlow(from core.Xid, w status.Word) (x core.Xid, active b
 			break
 		}
 	}
-	if m.raise(&m.oldest, from, x); !active {
+	if x > from {
+		m.raise(&m.oldest, from, x)
+	}
+	if !active {
 		return core.None, false
 	}
 	return x, true
 }
 
-// raise moves the mark of a scan to its result. The scan has loaded the mark as from. If another scan has moved it
+// raise moves the mark of a scan up to its result. The scan has loaded the mark as from. If another scan has moved it
 // since, the two have collided. The mark is loaded first, because even a CAS that fails takes the cache line.
 func (m *Manager) raise(mark *atomic.Uint64, from, to core.Xid) {
-	if to > from && (mark.Load() != uint64(from) || !mark.CompareAndSwap(uint64(from), uint64(to))) {
+	if mark.Load() != uint64(from) || !mark.CompareAndSwap(uint64(from), uint64(to)) {
 		counter.RaiseTo(mark, uint64(to)) // I8: the other scan may have stopped below this result
 		m.turns.Collided(uint64(to), mark)
 	}

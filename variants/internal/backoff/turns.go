@@ -13,6 +13,7 @@ const (
 
 	leastProgress = 32 // of the other thread during a wait that pays
 	pause         = 1024
+	sampled       = 127 // a prime, so that no stride of xids avoids its multiples
 )
 
 const (
@@ -35,9 +36,13 @@ const (
 //  3. B returns and collides. It was the last to do so, and goes on.
 //  4. A collides, and waits. So both threads get about the same share.
 //
-// A single vacuum has nobody to alternate with, and never waits. Two events drop the credit and start a pause, in which
-// no collision counts. One is a third thread, because a wait would leave the other two in each other's way. The other
-// is a wait during which few transactions ran: the other thread is slow, or it waits for this one.
+// A single vacuum has nobody to alternate with, and never waits. These events start a pause without credit, in which
+// no collision counts:
+//
+//   - One thread collides again and again without credit. Counting would only slow it down. Two threads do so for a
+//     moment too, so only the collisions at a sample of the xids start this pause.
+//   - A third thread collides. A wait would leave the other two in each other's way.
+//   - Few transactions ran during a wait. The other thread is slow, or it waits for this one.
 //
 // The state is only a hint, and no answer of a manager depends on it. A lost update can add or omit one wait.
 type Turns struct {
@@ -73,11 +78,12 @@ func (t *Turns) Collided(at uint64, progress *atomic.Uint64) {
 func (t *Turns) count(me uint16, at uint32, progress *atomic.Uint64, wait func()) {
 	s := t.load()
 	credit := int64(s.credit) - int64(at-s.at)
-	switch me {
-	case s.last:
-		t.store(state{at, uint8(max(credit, 0)), me, s.earlier})
-		return
-	case s.earlier:
+	switch {
+	case me == s.last && s.credit == 0 && at%sampled == 0:
+		s.at = at + pause
+	case me == s.last:
+		s.at, s.credit = at, uint8(max(credit, 0))
+	case me == s.earlier:
 		s = state{at, uint8(min(max(credit+gain, 0), mostCredit)), me, s.last}
 		if t.store(s); s.credit < threshold {
 			return

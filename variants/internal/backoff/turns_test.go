@@ -80,3 +80,26 @@ func TestAPauseOnlyReads(t *testing.T) {
 		t.Error("the pause does not end")
 	}
 }
+
+func TestASingleThreadRarelyWrites(t *testing.T) {
+	var turns Turns
+	turns.store(state{at: 10, last: 7})
+	writes := 0
+	for at := uint32(11); at < 100_000; at++ {
+		if turns.load().at-at > pause {
+			turns.count(7, at, nil, nil)
+			writes++
+		}
+	}
+	if writes > 100_000/8 {
+		t.Errorf("%d collisions were counted", writes)
+	}
+}
+
+// docs/epoch.md states the longest wait. A round takes at most one cycle.
+func TestTheWaitIsAsShortAsDocumented(t *testing.T) {
+	const cyclesPerMicrosecond = 2000
+	if rounds > 20*cyclesPerMicrosecond {
+		t.Errorf("%d rounds can take more than 20 µs", rounds)
+	}
+}

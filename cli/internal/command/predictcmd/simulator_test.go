@@ -125,6 +125,19 @@ func TestSimulator(t *testing.T) {
 			}
 		}
 	})
+	t.Run("more threads share the state of the turns", func(t *testing.T) {
+		limits := machine.Limits{Time: 1e6, Events: 1e6, Memory: 1 << 30}
+		j := job.Job{Variant: "epoch", Workload: "txn-horizon/oldest=required", Cores: 4, Machine: profile, Limits: limits}
+		outcomes, err := sim.Run(t.Context(), []job.Job{j})
+		if err != nil || len(outcomes[0].Stalls) == 0 {
+			t.Fatal(outcomes, err)
+		}
+		for _, s := range outcomes[0].Stalls {
+			if s.Field == "epoch.Manager.turns.state" && s.Transfers > outcomes[0].Units/50 {
+				t.Errorf("%+v in %.0f transactions", s, outcomes[0].Units)
+			}
+		}
+	})
 	t.Run("work adds pipeline to the default variants", func(t *testing.T) {
 		inv.Variants = base.OwnVariants
 		other, err := base.BuildSimulator(t.Context(), inv, &base.SimulatorFlags{With: f.With, Work: true})

@@ -1053,14 +1053,17 @@ func (m *Manager) oldestSlow(from core.Xid, w status.Word) (x core.Xid, active b
 			break
 		}
 	}
-	if m.raise(&m.oldest, from, x); !active {
+	if x > from {
+		m.raise(&m.oldest, from, x)
+	}
+	if !active {
 		return core.None, false
 	}
 	return x, true
 }
 
 func (m *Manager) raise(mark *atomic.Uint64, from, to core.Xid) {
-	if to > from && (mark.Load() != uint64(from) || !mark.CompareAndSwap(uint64(from), uint64(to))) {
+	if mark.Load() != uint64(from) || !mark.CompareAndSwap(uint64(from), uint64(to)) {
 		if fault.On == "epoch/lost-raise-dropped" {
 		} else {
 			counter.RaiseTo(mark, uint64(to))
