@@ -73,6 +73,8 @@ func TestFewPreemptions(t *testing.T) {
 		{1, "two horizons drop the same retained snapshot", "x=Begin s=Snapshot g=RetainSnapshot(s) Release(g); OldestRequired || OldestRequired"},
 		{1, "two transactions add the same part of the log", "Begin Begin Begin Begin || Begin Begin Begin Begin Begin Begin"},
 		{1, "the oldest active xid is sought across a compressed part of the log", "Retain AllocateCommitted; OldestActive || " + commits(14)},
+		{1, "the same with two xids, which OldestActive has to scan",
+			"Retain AllocateCommitted AllocateCommitted; OldestActive || " + commits(14)},
 		{2, "two groups enlarge the table of groups", "a=Begin b=Begin; CommitGroup(a, b) || CommitGroup(a, b) || CommitGroup(a, b)"},
 		{1, "retained snapshots that have ended are dropped from below an older one",
 			"x=Begin y=Begin s=Snapshot g=RetainSnapshot(s) Commit(x) t=Snapshot RetainSnapshot(t) Commit(y) u=Snapshot " +
