@@ -43,6 +43,8 @@ import (
 //
 // internal/scaling: the terminal, the plot and the report give the same answer for a prediction.
 //
+// internal/revision: xbench and the benchmarks of the paper record the same name for a commit.
+//
 // internal/catalog: the starvation check and the stall check call the same operations.
 //
 // cli/internal/workloads: every command takes its workloads from this catalogue, and render lists it.
@@ -96,6 +98,7 @@ sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
 internal/parameter         : internal/format
 internal/gotool            :
+internal/revision          :
 internal/cgroup            :
 internal/textfile          :
 internal/spill             :
@@ -144,7 +147,7 @@ harness                    : core core/spec harness/* internal/format internal/l
 example/badger/internal/managed : variants/pipeline
 example/*                  : core
 docs/figures               :
-paper                      : variants harness harness/* internal/format internal/parameter internal/scaling internal/scorecard internal/verdict internal/tabulate
+paper                      : variants harness harness/* internal/format internal/parameter internal/revision internal/scaling internal/scorecard internal/verdict internal/tabulate
 cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/machine internal/machine/job internal/format internal/parameter harness/evidence harness/result harness/stats
@@ -157,7 +160,7 @@ cli/internal/workloads     : harness/* internal/format internal/oltp internal/pa
 cli/internal/render        : cli/internal/workloads core/coretest internal/calllog harness harness/* internal/format internal/oltp internal/parameter internal/scaling
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter
 cli/internal/instrument    : sim/*
-cli/internal/build         : cli/internal/instrument internal/gotool internal/parameter harness/gate/workloads sim/*
+cli/internal/build         : cli/internal/instrument internal/gotool internal/parameter internal/revision harness/gate/workloads sim/*
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
