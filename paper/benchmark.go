@@ -22,6 +22,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/revision"
 )
 
 // Some figures come from Go benchmarks instead of xbench. The file of such a step has the output of go test, after
@@ -44,6 +45,7 @@ type benchmarkLine struct {
 func (s *step) runBenchmark(ctx context.Context, root, dir string, old *file, stderr io.Writer) error {
 	top := pin.ReadTopology()
 	origin := evidence.Origin{Command: s.command(dir), Started: time.Now().UTC(), Env: result.ReadEnv(top, pin.NewClock())}
+	origin.Xbench = revision.Of(root)
 	origin.Env.GOMAXPROCS = len(top.Order()) // as xbench records it, or a CPU quota would give another fingerprint
 	var output bytes.Buffer
 	cmd := exec.CommandContext(ctx, "go", s.args...)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -35,17 +34,13 @@ var counts = map[string]count{
 }
 
 var codeVerbs = map[string]verb{
-	"count": {"count WHAT, or count lines FOLDER", func(e *engine, c *call, s style) (value, error) {
-		if len(c.args) == 2 && c.args[0] == "lines" {
-			src, err := e.source(c.args[1])
-			return countValue(bytes.Count(src, []byte("\n")), c.args[1]), err
-		}
+	"count": {"count WHAT", func(e *engine, c *call, s style) (value, error) {
 		if err := c.want("what to count"); err != nil {
 			return value{}, err
 		}
 		what, ok := counts[c.args[0]]
 		if !ok {
-			return value{}, unknown("count of", c.args[0], append(slices.Collect(maps.Keys(counts)), "lines FOLDER"))
+			return value{}, unknown("count of", c.args[0], slices.Collect(maps.Keys(counts)))
 		}
 		n, err := what.n(e)
 		return countValue(n, what.from), err

@@ -99,12 +99,6 @@ func TestCounts(t *testing.T) {
 			t.Errorf("count %s: %+v, %v", name, v, err)
 		}
 	}
-	if v, err := e.eval("count lines core/spec"); err != nil || v.num < 100 {
-		t.Errorf("count lines core/spec: %+v, %v", v, err)
-	}
-	if _, err := e.eval("count lines nowhere"); err == nil {
-		t.Error("the lines of a folder that is not there were counted")
-	}
 }
 
 // TestUnknownKeys: an error says what there is.

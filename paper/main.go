@@ -90,7 +90,7 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 	list := fs.Bool("list", false, "list the commands that make the results")
 	measure := fs.Bool("measure", false, "run the commands whose results are missing")
 	anew := fs.Bool("anew", false, "with -measure: also replace existing results")
-	long := fs.Bool("long", false, "with -measure: also run the gate's self-test (up to an hour)")
+	long := fs.Bool("long", false, "with -measure: also run the gate's self-test")
 	only := fs.String("only", "", "with -measure: only these, `NAME,...` (see -list)")
 	results := fs.String("results", defaultResults, "the `FOLDER` of the results")
 	html := fs.String("html", "", "write the paper as one HTML page into `FILE`")

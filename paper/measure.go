@@ -31,7 +31,7 @@ func measurements(ctx context.Context, j *job, anew, long bool, only []string, s
 	}
 	dir := j.folder()
 	staging := dir + ".new"
-	tools, err := os.MkdirTemp("", "paper")
+	tools, err := os.MkdirTemp("", "xbench-build-") // in such a folder, xbench records the commit of its sources
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func filesOf(path string) []string {
 
 // build makes xbench, once for either build.
 func build(ctx context.Context, root, tools string, sim bool, stderr io.Writer) (string, error) {
-	name, args := "xbench", []string{"build"}
+	name, args := "xbench", []string{"build", "-buildvcs=false"} // Go would count new results as a modification
 	if sim {
 		name, args = "xbench-sim", append(args, "-tags", "sim")
 	}

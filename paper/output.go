@@ -5,12 +5,13 @@ import (
 
 	"xidlab/harness/explore"
 	"xidlab/internal/format"
+	"xidlab/internal/scaling"
 	"xidlab/internal/scorecard"
 )
 
 // outputVerbs are those that show what a command printed, as it printed it.
 var outputVerbs = map[string]verb{
-	"output": {"output explore|progress|mutants|headline|summary|details", (*engine).output},
+	"output": {"output explore|progress|mutants|headline|summary|details|rates", (*engine).output},
 }
 
 func (e *engine) output(c *call, _ style) (value, error) {
@@ -21,9 +22,12 @@ func (e *engine) output(c *call, _ style) (value, error) {
 	if name == "headline" || name == "summary" || name == "details" {
 		return e.summary(name)
 	}
+	if name == "rates" {
+		return e.rates()
+	}
 	kind := map[string]string{"explore": "explore", "progress": "explore", "mutants": "mutants"}[name]
 	if kind == "" {
-		return value{}, unknown("output", name, []string{"explore", "progress", "mutants", "headline", "summary", "details"})
+		return value{}, unknown("output", name, strings.Fields("explore progress mutants headline summary details rates"))
 	}
 	f, err := e.store.evidenceOf(kind)
 	if err != nil {
@@ -71,6 +75,19 @@ func (e *engine) summary(part string) (value, error) {
 		return listing(scorecard.Details(card, format.PageWidth), f.path), nil
 	}
 	return listing(scorecard.Text(card, false, format.PageWidth), f.path), nil
+}
+
+// rates shows the command of the manual's first prediction, and its tables.
+func (e *engine) rates() (value, error) {
+	f, err := e.store.evidenceOf("predicted-example")
+	if err != nil {
+		return value{}, err
+	}
+	var tables strings.Builder
+	for _, curves := range f.evidence.Prediction.Workloads() {
+		scaling.WriteRates(&tables, f.evidence.Prediction, curves)
+	}
+	return listing("$ xbench "+format.Command(f.Command[1:])+"\n…"+tables.String()+"…", f.path), nil
 }
 
 func listing(text, from string) value {

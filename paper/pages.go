@@ -68,7 +68,8 @@ func resultsPage(s *store, dir string) []byte {
 		b.WriteString("\nThere are none yet.\n")
 		return []byte(b.String())
 	}
-	env := s.files[0].Env
+	env, commit := s.files[0].Env, s.files[0].Xbench
+	b.WriteString("\nThe measured commit is " + commitName(commit) + ". A file's row names any other commit.\n")
 	var machine, files [][]string
 	for _, a := range aboutMachine(env) {
 		machine = append(machine, a[:])
@@ -79,6 +80,9 @@ func resultsPage(s *store, dir string) []byte {
 		if there := f.Env.Fingerprint(); there != env.Fingerprint() {
 			what += "; on another machine, `" + there + "`"
 		}
+		if f.Xbench != commit {
+			what += "; its commit is " + commitName(f.Xbench)
+		}
 		if f.Partial {
 			what += "; **partial**"
 		}
@@ -86,6 +90,14 @@ func resultsPage(s *store, dir string) []byte {
 			f.Started.UTC().Format("2006-01-02 15:04 UTC"), took(f.Finished.Sub(f.Started)), format.Code(shown(f.Command))})
 	}
 	return []byte(b.String() + section("The machine", machine, "", "") + section("The files", files, "file", "contents", "started", "duration", "command"))
+}
+
+// commitName is the recorded version of xbench, for a sentence.
+func commitName(version string) string {
+	if version == "" {
+		return "unknown"
+	}
+	return format.Code(version)
 }
 
 // rootOf returns the folder of the module, from where the command is run.

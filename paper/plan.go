@@ -17,7 +17,7 @@ type step struct {
 	sim     bool     // in the build whose scheduler is ours
 	args    []string // of xbench
 	input   string   // the step whose result file follows args, or ""
-	long    bool     // only if it is asked for: it takes an hour
+	long    bool     // only if it is asked for
 	mayMiss bool     // exit code 1 is a result: a missed target
 	mutexes bool     // it needs the copies in mutexFolder
 	goTest  bool     // args are those of the go command, and run a benchmark; see benchmark.go
@@ -84,6 +84,8 @@ var plan = []step{
 	{name: "trace", usual: time.Minute, goTest: true, about: "epoch against the fastest designs on the reduced trace",
 		args: []string{"test", "./internal/oltp", "-run=-", "-bench=Trace|Calls", "-benchtime=61x",
 			"-rivals=epoch,hekaton,osic"}},
+	{name: "forced", usual: 30 * time.Second, goTest: true, about: "the costs that the contract adds to the models",
+		args: []string{"test", "./variants", "-run=-", "-bench=ForcedCosts|WriteBack", "-benchtime=200x"}},
 	{name: "badger", usual: 15 * time.Minute, goTest: true, about: "what a real Badger gains, and what xbench predicts",
 		args: []string{"test", "-C=example/badger", "-run=-", "-bench=Transfer", "-benchtime=15x", "-timeout=30m"}},
 	{name: "explore", usual: 3 * time.Minute, sim: true, about: "model checking of small programs on every variant",
@@ -96,6 +98,9 @@ var plan = []step{
 		args: []string{"check"}},
 	{name: "isolation", usual: 30 * time.Second, about: "anomalies at each isolation level",
 		args: []string{"check", "-isolation"}},
+	{name: "predicted-example", usual: 10 * time.Second, about: "the manual's first example of a prediction",
+		args: []string{"predict", "-quick", "-machine", "graviton2", "-variant", "rwmutex,epoch",
+			"-workload", "txn-snapshot/active=0", "-cores", "1,8,64"}},
 	{name: "predicted-shards", usual: time.Minute, about: "the manual's prediction for the number of shards",
 		args: []string{"predict", "-machine=graviton2", "-variant=sharded/shards=1,4,16,64",
 			"-workload=session-guarded/work=5us"}},
@@ -103,8 +108,8 @@ var plan = []step{
 		args: []string{"predict", "-machine=graviton2", "-workload=" + predictedLoads}},
 	{name: "validation", usual: time.Minute, input: "scorecard", mayMiss: true, about: "errors of the simulated machine",
 		args: []string{"predict", "-validate"}},
-	{name: "selftest", usual: time.Hour, long: true, about: "error rates of the regression gate",
-		args: []string{"gate", "-self-test"}},
+	{name: "selftest", usual: 10 * time.Minute, long: true, about: "error rates of the regression gate",
+		args: []string{"gate", "-self-test", "-quick", "-runs=8", "-slowed=8", "-cost-runs=2", "-seed=1"}},
 }
 
 // evidence reports whether the result of s is what -save writes, not a run.

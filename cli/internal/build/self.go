@@ -12,6 +12,8 @@ import (
 	"sync"
 
 	"github.com/cespare/xxhash/v2"
+
+	"xidlab/internal/revision"
 )
 
 // Devel is the version of a build whose sources are unknown.
@@ -54,7 +56,7 @@ var Version = sync.OnceValue(func() string {
 	}
 	// Go records no commit with go run, -buildvcs=false, or a replacement by a folder.
 	if dir := SourceDir(); dir != "" && (JustBuilt() || upToDate(dir)) {
-		return cmp.Or(commitOf(dir), Devel)
+		return cmp.Or(revision.Of(dir), Devel)
 	}
 	return Devel
 })
@@ -106,22 +108,4 @@ func upToDate(dir string) bool {
 	cmd.Env = append(os.Environ(), "GOBIN="+filepath.Dir(exe), "GOPROXY=off")
 	out, _ := cmd.Output()
 	return string(out) == "false\n"
-}
-
-// commitOf returns the commit of a clone, or "". It never looks at an enclosing repository.
-// Documents and stored results are no modification: a report prefers runs of the newest version.
-func commitOf(dir string) string {
-	cmd := exec.Command("git", "--git-dir=.git", "--work-tree=.", "--no-optional-locks", "status", "--porcelain=v2", "--branch", "--untracked-files=no",
-		"--", ".", ":!results", ":!*.md", ":!*.svg")
-	cmd.Dir = dir
-	out, _ := cmd.Output()
-	commit, modified := "", ""
-	for line := range strings.Lines(string(out)) {
-		if id, ok := strings.CutPrefix(line, "# branch.oid "); ok && len(id) > 12 {
-			commit = id[:12]
-		} else if commit != "" && !strings.HasPrefix(line, "#") {
-			modified = "+"
-		}
-	}
-	return commit + modified
 }

@@ -3,8 +3,6 @@ package render
 import (
 	"fmt"
 	"io"
-	"strconv"
-	"strings"
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
@@ -26,7 +24,7 @@ func Prediction(w io.Writer, f *evidence.File) {
 	}
 	fmt.Fprint(w, format.Paragraph("", 2, "PREDICTED, not measured. "+p.Describe()))
 	for _, curves := range p.Workloads() {
-		rates(w, p, curves)
+		scaling.WriteRates(w, p, curves)
 		if x, ok := p.Crossover(curves); ok && curves[0].Work == 0 {
 			fmt.Fprint(w, format.Paragraph("", 2, x.Sentence(func(name string) string { return name })))
 		}
@@ -34,51 +32,13 @@ func Prediction(w io.Writer, f *evidence.File) {
 	for _, other := range p.Others {
 		fmt.Fprint(w, "\n", format.Paragraph("", 2, other.Describe()))
 		for _, curves := range other.Workloads() {
-			rates(w, other, curves)
+			scaling.WriteRates(w, other, curves)
 		}
 	}
 	fmt.Fprintln(w)
 	for _, sentence := range f.PredictionCaveats() {
 		fmt.Fprint(w, format.Paragraph("", 2, sentence))
 	}
-}
-
-func rates(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
-	columns := evidence.Longest(curves).Points
-	fmt.Fprintf(w, "\n%s: predicted million %ss per second\n", curves[0].Workload, curves[0].Unit)
-	t := format.RightColumns(w)
-	width := len("cores")
-	for _, c := range curves {
-		width = max(width, format.Width(c.Variant+p.Remark(c)))
-	}
-	fmt.Fprintf(t, "%-*s\t", width, "cores")
-	for _, pt := range columns {
-		fmt.Fprint(t, strconv.Itoa(pt.Cores)+"\t")
-	}
-	fmt.Fprint(t, "band of the last\t\n")
-	for _, c := range curves {
-		fmt.Fprintf(t, "%-*s\t", width, c.Variant+p.Remark(c))
-		for _, pt := range c.Points {
-			fmt.Fprint(t, evidence.Millions(pt.Rate)+pt.Mark()+"\t")
-		}
-		fmt.Fprint(t, strings.Repeat("-\t", len(columns)-len(c.Points)))
-		fmt.Fprintf(t, "%s to %s\t\n", evidence.Millions(c.Last().Low), evidence.Millions(c.Last().High))
-	}
-	t.Flush()
-	for _, sentence := range p.Gaps(curves[0].Workload) {
-		fmt.Fprint(w, format.Paragraph("", 2, sentence))
-	}
-	limits(w, p, curves)
-}
-
-func limits(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
-	t := format.Columns(w)
-	fmt.Fprint(t, "\n  \tcores\ttransfers/op\twaiting\tlimiting cache line\n")
-	for _, c := range curves {
-		field, transfers, waiting := c.Last().LimitCells()
-		fmt.Fprintf(t, "  %s\t%5d\t%12s\t%7s\t%s\n", c.Variant+p.Remark(c), c.Last().Cores, transfers, waiting, field)
-	}
-	t.Flush()
 }
 
 // Validation prints the errors of the simulated machine, and whether they meet their targets.
