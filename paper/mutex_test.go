@@ -16,10 +16,22 @@ func TestEveryRWMutexGetsAMutexCopy(t *testing.T) {
 	if err := writeMutexCopies(os.DirFS(".."), dir); err != nil {
 		t.Fatal(err)
 	}
+	measured, err := openStore("../" + defaultResults)
+	if err != nil {
+		t.Fatal(err)
+	}
+	scorecard, err := measured.runOf("scorecard")
+	if err != nil {
+		t.Fatal(err)
+	}
 	files, _ := fs.Glob(os.DirFS("../variants"), "*/*.go")
 	copied := 0
 	for _, file := range files {
 		if strings.HasSuffix(file, "_test.go") || !strings.Contains(testfile.Read(t, "../variants/"+file), "sync.RWMutex") {
+			continue
+		}
+		if !slices.Contains(scorecard.run.Variants(), path.Dir(file)) {
+			t.Logf("%s needs no copy until the paper measures it", file)
 			continue
 		}
 		if !slices.Contains(withRWMutex, path.Dir(file)) {

@@ -40,8 +40,9 @@ func TestXidsAndBytesOnAnyMachine(t *testing.T) {
 			from := m.PeekNext()
 			runtime.ReadMemStats(&before)
 			for i := range turns * goroutines {
-				if clients[i%goroutines](); vacuum && i%1000 == 0 {
-					m.(core.Retainer).OldestRequired()
+				clients[i%goroutines]()
+				if r, ok := m.(core.Retainer); ok && vacuum && i%1000 == 0 {
+					r.OldestRequired()
 				}
 			}
 			runtime.ReadMemStats(&after)

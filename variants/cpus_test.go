@@ -22,9 +22,14 @@ func (c machine) open(v Variant) core.Manager {
 	return v.New()
 }
 
-// updateRow reads and writes a row in a serializable transaction.
+// updateRow reads and writes a row in a serializable transaction. A manager without those gets a plain transaction.
 func updateRow(m core.Manager, id uint64) {
-	s, x, rows := m.(core.Serializer), m.Begin(), [1]core.RowKey{{Collection: "c", ID: id}}
+	x, rows := m.Begin(), [1]core.RowKey{{Collection: "c", ID: id}}
+	s, ok := m.(core.Serializer)
+	if !ok {
+		must(m.Commit(x))
+		return
+	}
 	_, err := s.BeginSerializable(x)
 	must(err)
 	must(s.RecordRead(x, rows[0]))

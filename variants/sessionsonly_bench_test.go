@@ -22,6 +22,10 @@ func BenchmarkChoosing(b *testing.B) {
 	const sessions = 10_000
 	for _, v := range slices.Concat(All, SessionsOnly) {
 		b.Run("variant="+v.Name, func(b *testing.B) {
+			_, only := core.AsSessionsOnly(v.Small())
+			if _, retains := v.Small().(core.Retainer); !retains && !only {
+				b.Skip("the variant has no horizon")
+			}
 			var idle []float64
 			for b.Loop() {
 				m := v.New()

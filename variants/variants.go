@@ -67,7 +67,7 @@ func (v Variant) Roomy() core.Manager {
 	return v.roomy()
 }
 
-// All lists the variants that have every capability of package core; [SessionsOnly] lists the others.
+// All lists the variants that have the plain calls of [core.Manager]; [SessionsOnly] lists the others.
 // To add a variant, add an entry here: tests, benchmarks and plots all use this list.
 var All = []Variant{
 	{

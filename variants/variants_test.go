@@ -26,6 +26,11 @@ func TestManagers(t *testing.T) {
 func TestFinishedTransactionIsNoOwner(t *testing.T) {
 	for _, v := range All {
 		m := v.New()
+		retainer, ok := m.(core.Retainer)
+		if !ok {
+			t.Logf("%s is skipped, because it lacks core.Retainer", v.Name)
+			continue
+		}
 		for _, finish := range []func(core.Xid) error{m.Commit, m.Rollback} {
 			s := core.Open(m)
 			x, err := s.Begin()
@@ -35,7 +40,7 @@ func TestFinishedTransactionIsNoOwner(t *testing.T) {
 				t.Fatal(err)
 			}
 			for call, snap := range map[string]core.Snapshot{
-				"a session's Retain": guard, "Snapshot": m.Snapshot(x), "Retain": m.(core.Retainer).Retain(x).Snapshot,
+				"a session's Retain": guard, "Snapshot": m.Snapshot(x), "Retain": retainer.Retain(x).Snapshot,
 			} {
 				if _, owner, _, _, _ := snap.Parts(); owner != core.None {
 					t.Errorf("%s: %s gives the owner %d, which is %v", v.Name, call, owner, m.Status(owner))

@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"xidlab/harness/mvcc"
+	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 )
 
 func TestFill(t *testing.T) {
 	const rows = 10
-	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
+	for _, v := range varianttest.With[varianttest.Guarded](t, variants.All, variants.SessionsOnly) {
 		s := mvcc.Open[int](v.Small(), mvcc.Options{Stripes: 3, Hints: true})
 		older := begin(t, s, mvcc.Snapshot)
 		if err := s.Fill("c", rows, 7); err != nil {

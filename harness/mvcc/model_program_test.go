@@ -11,6 +11,7 @@ import (
 	"xidlab/core/spec"
 	"xidlab/internal/parameter"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 )
 
@@ -96,7 +97,7 @@ func TestAgainstModel(t *testing.T) {
 	seeds := testsize.Pick[uint64](45, 4500)
 	// The specification accepts more old snapshots than the small variants, which compact their logs at once.
 	exact := []variants.Variant{{Name: "spec", New: func() core.Manager { return spec.New() }}}
-	for i, v := range slices.Concat(exact, variants.All, variants.SessionsOnly) {
+	for i, v := range varianttest.With[capable](t, exact, variants.All, variants.SessionsOnly) {
 		for seed := uint64(i) * seeds; seed < uint64(i+1)*seeds; seed++ {
 			trySeed(t, v.Name, v.Small, seed)
 		}
@@ -113,7 +114,7 @@ func TestModelInterruptsAnAssertion(t *testing.T) {
 //ci:skip sim,race -- It runs one goroutine at a time, at the shipped sizes.
 func TestModelAtExtremes(t *testing.T) {
 	seed := uint64(1 << 32)
-	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
+	for _, v := range varianttest.With[capable](t, variants.All, variants.SessionsOnly) {
 		names := []string{v.Name}
 		for _, p := range parameter.OfVariant(v.Name, 1) {
 			for _, name := range names {

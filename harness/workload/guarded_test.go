@@ -10,6 +10,7 @@ import (
 	"xidlab/core"
 	"xidlab/internal/oltp/cpuwork"
 	"xidlab/internal/test/spectest"
+	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 )
 
@@ -35,7 +36,7 @@ func TestGuardedParameters(t *testing.T) {
 }
 
 func TestGuardedRunsOnEveryVariant(t *testing.T) {
-	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
+	for _, v := range varianttest.With[varianttest.Guarded](t, variants.All, variants.SessionsOnly) {
 		for _, parameters := range []string{"/work=1us", "/active=3", "/work=1us/active=3"} {
 			if _, err := drive(t, guarded(t, parameters), v.New(), 40, true); err != nil {
 				t.Errorf("%s%s: %v", v.Name, parameters, err)

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/pprof"
-	"slices"
 	"sync"
 	"testing"
 
+	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 )
 
@@ -17,7 +17,7 @@ import (
 func BenchmarkStore(b *testing.B) {
 	for _, l := range All(DefaultRows) {
 		for _, workers := range []int{runtime.GOMAXPROCS(0), 256} {
-			for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
+			for _, v := range varianttest.With[varianttest.Guarded](b, variants.All, variants.SessionsOnly) {
 				b.Run(fmt.Sprintf("%s/workers=%d/%s", l.family, workers, v.Name), func(b *testing.B) {
 					r, err := l.Start(v.New(), workers, 1)
 					if err != nil {

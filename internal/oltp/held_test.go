@@ -8,6 +8,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/workload"
+	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 	"xidlab/variants/epoch"
 	"xidlab/variants/hekaton"
@@ -23,7 +24,7 @@ func metric(metrics []workload.Metric, name string) float64 {
 // A design that lists its guards keeps one old version of each updated row, and any other keeps them all.
 func TestHeldReaderRetains(t *testing.T) {
 	const steps = 3 * vacuumSteps / 2
-	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
+	for _, v := range varianttest.With[varianttest.Guarded](t, variants.All, variants.SessionsOnly) {
 		for _, scan := range []string{"false", "true"} {
 			l, m := small(t, "ycsb-a/reads=0/skew=0/hold=1s/scan="+scan), v.New()
 			metrics, err := drive(l, m, 1)

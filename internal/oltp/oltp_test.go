@@ -9,6 +9,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/mvcc"
 	"xidlab/harness/workload"
+	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 	"xidlab/variants/epoch"
 	"xidlab/variants/rwmutex"
@@ -34,7 +35,7 @@ func drive(l *Load, m core.Manager, workers int) ([]workload.Metric, error) {
 
 func TestSumsHoldOnEveryVariant(t *testing.T) {
 	for _, l := range All(MinRows + 1) { // the last branch has one account
-		for _, v := range variants.All {
+		for _, v := range varianttest.With[varianttest.Guarded](t, variants.All) {
 			if _, err := drive(l, v.New(), 16); err != nil {
 				t.Errorf("%s on %s: %v", l.Name(), v.Name, err)
 			}

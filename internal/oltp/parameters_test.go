@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
@@ -83,7 +84,7 @@ func TestLongReadersHoldTheVacuumBack(t *testing.T) {
 }
 
 func TestMixRunsOnEveryVariant(t *testing.T) {
-	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
+	for _, v := range varianttest.With[varianttest.Guarded](t, variants.All, variants.SessionsOnly) {
 		for _, name := range []string{"ycsb-a/aborts=20/readers=8", "tpc-b/reads=50/skew=1/flush=1us",
 			"ycsb-a/aborts=20/hints=false"} {
 			if _, err := drive(small(t, name), v.New(), 8); err != nil {

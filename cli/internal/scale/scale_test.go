@@ -134,7 +134,10 @@ func TestCorrectManagersReachTheFullSize(t *testing.T) {
 	for _, v := range all {
 		want, ok := ages[v.Name]
 		if !ok {
-			want = Ages{Writer: 1500, Abort: 1500, Pin: 1500}
+			want = Ages{Writer: 1500, Abort: 1500}
+			if _, pins := v.New().(core.Pinner); pins {
+				want.Pin = 1500
+			}
 		}
 		if got := check(t, v.New, 256, 1500); got != (Result{Workers: 256, Readers: 256, Age: 1500, Ages: want}) {
 			t.Errorf("%s: %+v", v.Name, got)

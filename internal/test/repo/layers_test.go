@@ -174,6 +174,7 @@ internal/test/idletest     : core
 internal/test/spectest     : core core/spec
 internal/test/enginetest   : core core/timestamp core/xids internal/sync internal/sync/atomic
 internal/test/testsize     :
+internal/test/varianttest  : core variants
 internal/test/integration/* :
 internal/test/mutationtest : internal/mutation internal/mutation/fault
 internal/test/scorecardtest : harness/report/sample harness/result

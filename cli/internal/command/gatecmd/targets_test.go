@@ -15,11 +15,17 @@ func TestEveryDesignRunsTheSessionLoads(t *testing.T) {
 	inv := commandtest.Invocation(nil, nil)
 	inv.Variants = base.OwnVariants
 	with := func(d build.Design) gateFlags { return gateFlags{with: base.WithFlag{"."}, designs: []build.Design{d}} }
+	var defaults []string
+	for _, v := range base.OwnVariants {
+		if v.Name != "pipeline" { // a base commit may lack it
+			defaults = append(defaults, v.Name)
+		}
+	}
 	for _, c := range []struct {
 		flags    gateFlags
 		variants string
 	}{
-		{gateFlags{}, "|commitcache|osic|hekaton)$"}, {gateFlags{variant: "osic"}, "=(osic)$"},
+		{gateFlags{}, "=(" + strings.Join(defaults, "|") + ")$"}, {gateFlags{variant: "osic"}, "=(osic)$"},
 		{with(build.Design{}), "/^variant="}, {with(build.Design{SessionsOnly: true}), "/^variant="},
 	} {
 		targets, err := c.flags.targets(inv, 64)

@@ -48,7 +48,7 @@ func planOn(t *testing.T, top pin.Topology, f *runFlags) *runPlan {
 func planAfter(t *testing.T, top pin.Topology, f *runFlags, begun *result.Run) *runPlan {
 	t.Helper()
 	inv := commandtest.Invocation(io.Discard, io.Discard)
-	inv.Variants = base.OwnVariants
+	inv.Variants = slices.Concat(variants.All[:9], variants.SessionsOnly[:3]) // the expected times are for twelve
 	plan, err := configure(inv, f, top, begun)
 	if err != nil {
 		t.Fatal(err)
@@ -76,6 +76,23 @@ func scheduled(t *testing.T, cfg harness.Config) (left time.Duration) {
 	})
 	wg.Wait()
 	return left
+}
+
+// Each built-in variant adds a check and an endurance run.
+func TestDefaultRunHasRoomForAllVariants(t *testing.T) {
+	inv := commandtest.Invocation(io.Discard, io.Discard)
+	inv.Variants = base.OwnVariants
+	for _, cpus := range []int{2, 64} {
+		f, _ := newRunFlags(io.Discard)
+		plan, err := configure(inv, f, machineOf(cpus, 1), new(result.Run))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if d := plan.expected(new(result.Run)); d > 5*time.Minute || plan.onStore[workStage] == nil {
+			t.Errorf("%d CPUs: %d variants take %v, or lose the curve over work: shorten a stage in budget.go",
+				cpus, len(plan.variants), d)
+		}
+	}
 }
 
 // The budgets are those with which package harness tests its schedule, less the stages of the variants with only sessions.
