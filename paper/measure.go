@@ -206,6 +206,9 @@ func install(done, old *file, dir string) error {
 		return err
 	}
 	stored := filepath.Join(machine, filepath.Base(done.path)+".gz")
+	if done.step.example {
+		stored = filepath.Join(machine, done.step.name+".json.gz")
+	}
 	if err := pack(done.path, stored); err != nil {
 		return err
 	}

@@ -3,11 +3,13 @@ package main
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"xidlab/harness/result"
 	"xidlab/internal/test/testsize"
 )
 
@@ -120,6 +122,27 @@ func TestMeasure(t *testing.T) {
 	}
 	put(t, root, "made/mutants/"+machine+"/20260506T030405Z-mutants.json", strings.Replace(later, `"xbench",`, `"xbench", "-x",`, 1))
 	call(4, "not one of the paper's commands", "-anew")
+}
+
+// TestExamplesStayOutOfReports checks that a prediction for the manual never replaces that of the paper in a report.
+func TestExamplesStayOutOfReports(t *testing.T) {
+	root := t.TempDir()
+	var predictions []string
+	for i := range plan {
+		if s := &plan[i]; s.args[0] == "predict" && s.input == "" {
+			name := fmt.Sprintf("new/machine/20260102T0304%02dZ-prediction.json", i)
+			put(t, root, name, "{}")
+			if err := install(&file{path: filepath.Join(root, name), step: s}, nil, root); err != nil {
+				t.Fatal(err)
+			}
+			predictions = append(predictions, s.name)
+		}
+	}
+	all, _ := os.ReadDir(filepath.Join(root, "machine"))
+	listed, err := result.List(filepath.Join(root, "machine"))
+	if err != nil || len(listed) != 1 || len(all) != len(predictions) {
+		t.Errorf("the steps %v leave %v, and a report reads %v (%v)", predictions, all, listed, err)
+	}
 }
 
 func mustGlob(t *testing.T, root, pattern string) string {

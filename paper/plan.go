@@ -21,6 +21,7 @@ type step struct {
 	mayMiss bool     // exit code 1 is a result: a missed target
 	mutexes bool     // it needs the copies in mutexFolder
 	goTest  bool     // args are those of the go command, and run a benchmark; see benchmark.go
+	example bool     // its file is named after the step, so that a report does not take it for the newest of its kind
 	usual   time.Duration
 }
 
@@ -98,10 +99,10 @@ var plan = []step{
 		args: []string{"check"}},
 	{name: "isolation", usual: 30 * time.Second, about: "anomalies at each isolation level",
 		args: []string{"check", "-isolation"}},
-	{name: "predicted-example", usual: 10 * time.Second, about: "the manual's first example of a prediction",
+	{name: "predicted-example", usual: 10 * time.Second, example: true, about: "the manual's first example of a prediction",
 		args: []string{"predict", "-quick", "-machine", "graviton2", "-variant", "rwmutex,epoch",
 			"-workload", "txn-snapshot/active=0", "-cores", "1,8,64"}},
-	{name: "predicted-shards", usual: time.Minute, about: "the manual's prediction for the number of shards",
+	{name: "predicted-shards", usual: time.Minute, example: true, about: "the manual's prediction for the number of shards",
 		args: []string{"predict", "-machine=graviton2", "-variant=sharded/shards=1,4,16,64",
 			"-workload=session-guarded/work=5us"}},
 	{name: "predict", usual: 2 * time.Minute, about: "predicted throughput on a simulated machine",

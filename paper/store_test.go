@@ -61,7 +61,9 @@ func unfitToCommit(f *file) string {
 	}
 	named, _ := result.ParseName(filepath.Base(baseOf(f.path)) + ".json")
 	switch want := result.NameOf(f.Started, kind); {
-	case named.Started != want.Started || named.Kind != want.Kind:
+	case f.step.example && filepath.Base(baseOf(f.path)) != f.step.name:
+		return "has the content of " + f.step.name
+	case !f.step.example && (named.Started != want.Started || named.Kind != want.Kind):
 		return "has the content of " + want.String()
 	case slices.ContainsFunc(f.Command, filepath.IsAbs), slices.ContainsFunc(f.Command, path.IsAbs):
 		return "has a command that names a path of one machine"
