@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+
+	"xidlab/internal/format"
 )
 
 // answersTable is the README's table of questions and answers. Its words must fit any figures, so a word such as
@@ -19,25 +21,20 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 		out.below(epoch, epoch+" in=thousand")
 		return out.at("%s", epoch) + " against " + out.at("%s", lock)
 	}
-	heap := func(variant string) string {
-		return out.at("metric ycsb-a/rows=100000/hold=3s %s heap-growth-MiB in=reader digits=2", variant) + nbsp + "MiB"
-	}
 	const (
-		trace  = "bench trace EqualCalls/epoch/hekaton"
-		oldest = "loss txn-horizon/oldest=active rwmutex"
+		trace   = "bench trace EqualCalls/epoch/hekaton"
+		padding = "times autocommit epoch/epoch/padding=false threads=2 in=padding"
 	)
+	out.below("1", padding)
 	out.below(trace+" high", "1")
 
 	g := grid{head: []string{"question", "answer"}, align: "ll"}
 	ask := func(question string, sentences ...string) {
-		g.rows = append(g.rows, []string{question, strings.Join(sentences, " ")})
+		g.rows = append(g.rows, []string{question, strings.TrimSpace(strings.Join(sentences, " "))})
 	}
 	ask("What does leaving one lock gain in [the store](docs/workloads.md)?",
 		"`epoch` has "+ratio("score store epoch")+" the throughput of `rwmutex`,",
 		"and `sharded` has "+ratio("score store sharded")+".")
-	ask("And if a transaction has 20"+nbsp+"µs more work?",
-		"In the plot's workload, `epoch` then has "+ranged("curve work=20us epoch"),
-		"instead of "+ratio("curve work=0 epoch")+".")
 	ask("And on [many cores](docs/choosing.md#many-cores)?",
 		out.at("reach session-guarded/work=20us rwmutex,sharded,epoch"),
 		"The rest of the engine is assumed to scale perfectly.")
@@ -45,24 +42,40 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 		"Badger in memory has "+ranged("bench badger Transfer/mean")+" its own throughput with `pipeline`,",
 		"at the same isolation. Single workloads range from "+ratio("bench badger Transfer/least"),
 		"to "+ratio("bench badger Transfer/most")+", and "+out.withoutGain()+" show no gain.")
-	ask("What does [a long reader](docs/choosing.md#long-readers) cost?",
-		"In 3"+nbsp+"s, the heap grows by "+heap("epoch")+" with `epoch`, and by "+heap("rwmutex")+" with `rwmutex`.",
-		"The numbered commits cause that difference, not the lock.")
-	ask("Is another design faster in the store?",
-		"In a direct comparison, `epoch` has "+ranged("bench rivals Rivals/epoch/hekaton"),
-		"the throughput of `hekaton`, and "+ranged("bench rivals Rivals/epoch/osic")+" that of `osic`.",
-		"These models lack savepoints, recovery and serializable transactions.")
+	ask("Is [the padding](docs/report.md#is-the-padding-of-the-autocommit-pool-worth-it) of the pool worth it?",
+		"Two threads make "+ratio(padding)+" as many autocommit writes with it.",
+		"A busy session does not use the pool, so the store hardly gains.")
 	ask("[Where does `epoch` lose?](paper/paper.md#84-where-does-it-lose)",
-		"In a replay of a PostgreSQL log, it has "+ranged(trace)+" the throughput of `hekaton`",
-		"if both get the same calls.",
-		"If every transaction asks for the oldest active xid, it had "+ranged(oldest)+" that of `rwmutex` in our run.",
-		"That run lacks [the remedy](docs/epoch.md#frequent-horizons) which `epoch` has now.")
+		"It has "+ranged("bench rivals Rivals/epoch/hekaton")+" the throughput of `hekaton` in the store, and",
+		ranged(trace)+" on a PostgreSQL trace with equal calls.",
+		"That model lacks savepoints, recovery and serializable transactions.",
+		out.worstLoss())
 	ask("What does it cost to [take no lock](paper/paper.md#long-runs)?",
 		"In one run of "+out.at("endured goroutines epoch")+" busy goroutines, the slowest transaction of `epoch` took",
 		endured("max")+" with `rwmutex`. The heap of `epoch` peaked at "+endured("heap")+".",
 		"Both grow with more goroutines.")
 	g.note = out.note()
 	return g
+}
+
+// worstLoss repeats the loss of epoch outside the store that the default run quotes. It is "" if there is no clear one.
+func (c *cells) worstLoss() string {
+	card, file, err := c.e.card("scorecard")
+	if err != nil {
+		c.err = cmp.Or(c.err, err)
+		return ""
+	}
+	f := card.Outside
+	if f == nil || f.Of != "epoch" || f.Hi >= 1 {
+		return ""
+	}
+	mark := ""
+	if f.Unreliable || file.run.Busy {
+		mark, c.doubt = "†", true
+	}
+	return fmt.Sprintf("Its worst case in the run above is %.2f×%s (%.2f to %.2f) the throughput of %s, on %s with %s.",
+		f.Median, mark, f.Lo, f.Hi, format.Code(f.Over), format.Code(f.Cases[0].FullName()),
+		format.Plural(f.Cases[0].Threads, "thread"))
 }
 
 // withoutGain counts the mixes of Badger whose interval does not lie above 1, as in "2 of 8".

@@ -6,8 +6,11 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
+	"xidlab/harness/result"
+	"xidlab/harness/stats"
 	"xidlab/internal/scaling"
 	"xidlab/internal/test/scorecardtest"
+	ranking "xidlab/internal/verdict"
 )
 
 // TestAnswers changes the stored results behind the README's table. TestTexts checks the table of the unchanged ones.
@@ -29,15 +32,14 @@ func TestAnswers(t *testing.T) {
 	if err != nil || strings.Contains(v.text, "†") {
 		t.Fatalf("%v\n%s", err, v.text)
 	}
-	for step := range strings.FieldsSeq("scorecard predict badger reader rivals trace endurance thousand") {
+	for step := range strings.FieldsSeq("scorecard predict badger padding rivals trace endurance thousand") {
 		if !slices.Contains(v.from, of(step).path) {
 			t.Errorf("the sources %v lack the result of %s", v.from, step)
 		}
 	}
 
 	// Each swap turns one loss of epoch into something else, and a second call undoes that.
-	high, otherHigh := 1.01, 1.01
-	trace, outside := of("trace").lines, of("scorecard").card.Outside
+	high, trace := 1.01, of("trace").lines
 	card, _, err := e.card("endurance")
 	if err != nil {
 		t.Fatal(err)
@@ -48,7 +50,6 @@ func TestAnswers(t *testing.T) {
 			i := slices.IndexFunc(trace, func(l benchmarkLine) bool { return l.name == "EqualCalls/epoch/hekaton" })
 			trace[i].values["high"], high = high, trace[i].values["high"]
 		},
-		"txn-horizon":  func() { outside.Hi, otherHigh = otherHigh, outside.Hi },
 		"endured max":  func() { epoch.Latency, lock.Latency = lock.Latency, epoch.Latency },
 		"endured heap": func() { epoch.PeakHeap, lock.PeakHeap = lock.PeakHeap, epoch.PeakHeap },
 	} {
@@ -59,9 +60,24 @@ func TestAnswers(t *testing.T) {
 		swap()
 	}
 
+	// The worst case is quoted only if it is a clear loss of epoch.
+	worst := &ranking.Figure{Of: "epoch", Over: "lock", Summary: stats.Summary{Median: 0.5, Lo: 0.4, Hi: 0.6}}
+	worst.Cases = []*result.Row{{Workload: "w", Threads: 2}}
+	const loss = "is 0.50× (0.40 to 0.60) the throughput of `lock`, on `w` with 2 threads."
+	unclear, other := *worst, *worst
+	unclear.Hi, other.Of = 1, "osic"
+	for _, outside := range []*ranking.Figure{nil, &unclear, &other, worst} {
+		of("scorecard").card.Outside = outside
+		v, err := table()
+		if quoted := outside == worst; err != nil || strings.Contains(v.text, "worst case") != quoted ||
+			strings.Contains(v.text, loss) != quoted {
+			t.Errorf("with the worst case %+v: %v\n%s", outside, err, v.text)
+		}
+	}
+
 	of("scorecard").run.Busy = true
 	v, err = table()
-	if err != nil || strings.Count(v.text, "×†") != 5 || !strings.Contains(v.text, "\n† Unreliable") {
+	if err != nil || strings.Count(v.text, "×†") != 3 || !strings.Contains(v.text, "\n† Unreliable") {
 		t.Errorf("the figures of a busy machine: %v\n%s", err, v.text)
 	}
 	s.files = slices.DeleteFunc(s.files, func(f *file) bool { return f.step.name == "badger" })

@@ -15,8 +15,7 @@ import (
 var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|sessions|store VARIANT [rival] [over=VARIANT] [in=scorecard]: over the baseline, the best other design, or a variant", (*engine).score},
 	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rival|rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
-	"curve":   {"curve work=VALUE VARIANT [low|high|interval]: speed-up in the curve over work of the default run", (*engine).curve},
-	"loss":    {"loss WORKLOAD VARIANT [low|high]: the loss outside the ranking that the default run quotes", (*engine).loss},
+	"curve":   {"curve work=VALUE VARIANT [interval]: speed-up in the curve over work of the default run", (*engine).curve},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
@@ -84,23 +83,6 @@ func (e *engine) score(c *call, s style) (value, error) {
 	})
 }
 
-func (e *engine) loss(c *call, s style) (value, error) {
-	low, high := c.flag("low"), c.flag("high")
-	return e.ofLine(c, "scorecard", func(card *ranking.Verdict, l *ranking.Line) map[string]value {
-		f := card.Outside
-		if f == nil || f.Over != l.Variant || f.Hi >= 1 {
-			return nil
-		}
-		x := f.Median
-		if low {
-			x = f.Lo
-		} else if high {
-			x = f.Hi
-		}
-		return map[string]value{f.Cases[0].FullName(): numValue(x, s.number(x))}
-	})
-}
-
 func (e *engine) swept(c *call, s style) (value, error) {
 	rival, rate, threads := c.flag("rival"), c.flag("rate"), cmp.Or(c.opt("threads"), "2")
 	if err := c.want("a workload with the parameter that varies", "a variant"); err != nil {
@@ -133,7 +115,7 @@ func (e *engine) swept(c *call, s style) (value, error) {
 }
 
 func (e *engine) curve(c *call, s style) (value, error) {
-	low, high, interval, work := c.flag("low"), c.flag("high"), c.flag("interval"), c.opt("work")
+	interval, work := c.flag("interval"), c.opt("work")
 	if err := c.want("a variant"); err != nil {
 		return value{}, err
 	}
@@ -145,11 +127,7 @@ func (e *engine) curve(c *call, s style) (value, error) {
 		if l := part.Line(c.args[0]); l != nil && l.Speedup != nil && part.Choice.At == "work="+work {
 			x := l.Speedup
 			v := numValue(x.Median, s.number(x.Median), f.path)
-			if low {
-				v = numValue(x.Lo, s.number(x.Lo), f.path)
-			} else if high {
-				v = numValue(x.Hi, s.number(x.Hi), f.path)
-			} else if interval {
+			if interval {
 				v = textValue(s.number(x.Lo)+" to "+s.number(x.Hi), f.path)
 			}
 			if x.Unreliable || f.run.Busy {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"testing"
 
 	"xidlab/harness/result"
@@ -32,8 +31,8 @@ func TestCurveKeys(t *testing.T) {
 	e := &engine{store: &store{files: []*file{{step: match(run.Command), run: run}}}}
 	for key, want := range map[string]string{
 		"work=0 epoch": "2.50", "work=20us epoch": "1.25", "work=20us sharded": "1.10",
-		"work=20us epoch interval": "1.25 to 1.25", "work=20us epoch low": "1.25", "work=20us epoch high": "1.25",
-		"work=5us epoch": "", "epoch": "", "work=0 nobody": "",
+		"work=20us epoch interval": "1.25 to 1.25",
+		"work=5us epoch":           "", "epoch": "", "work=0 nobody": "",
 	} {
 		if v, err := e.eval("curve " + key); v.text != want || (err == nil) != (want != "") {
 			t.Errorf("%s: %q, %v; want %q", key, v.text, err, want)
@@ -43,10 +42,9 @@ func TestCurveKeys(t *testing.T) {
 		x := part.Line("epoch").Speedup
 		x.Lo, x.Median, x.Hi = 1.1, 1.2, 1.4
 	}
-	for end, want := range map[string]float64{"low": 1.1, "": 1.2, "high": 1.4} {
-		v, err := e.eval("curve work=20us epoch " + end)
-		if err != nil || v.num != want || v.text != fmt.Sprintf("%.2f", want) {
-			t.Errorf("%q of a wide interval: %v, %q, %v", end, v.num, v.text, err)
+	for end, want := range map[string]string{"": "1.20", "interval": "1.10 to 1.40"} {
+		if v, err := e.eval("curve work=20us epoch " + end); err != nil || v.text != want {
+			t.Errorf("%q of a wide interval: %q, %v", end, v.text, err)
 		}
 	}
 	run.Busy = true

@@ -41,6 +41,11 @@
 // The summaries keep collections and tenants apart, up to a limit, so work in others causes no such failure.
 // Beyond that limit, they still keep apart those that the oldest open transactions have read.
 //
+// The first serializable call allocates about 80 KiB, or more on over 16 CPUs. A record takes 128 bytes, and each
+// collection that is written has records of its own, in blocks of up to 128 KiB. A full partition also keeps up to 1.5
+// times Most summaries, of 40 to 100 bytes each. After a burst, the tracker keeps up to 256 KiB on a small machine,
+// and about 2 MiB on 256 CPUs.
+//
 // # Equal CSNs
 //
 // CSNs come from the manager: a commit is visible exactly to the snapshots whose CSN is

@@ -15,7 +15,7 @@
 // m/alpha with probability at most alpha/m, so any of m benchmarks does so with probability at
 // most alpha, whenever the run stops. This test needs no other assumption. The rate at which real
 // slowdowns are detected depends on the noise; [SelfTest] measures it. A gross slowdown and a rise
-// in allocations fail by quicker rules, which assume independent samples. docs/gate.md has their rates.
+// in allocations fail by quicker rules, which assume independent samples. TestQuickErrorRates has their rates.
 //
 // Samples are short, so that a verdict is cheap. [LongSamples] check it in the steady state. They and
 // each custom metric add tests of the same kind, among which a benchmark's alpha/m is divided.

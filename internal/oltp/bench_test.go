@@ -13,7 +13,7 @@ import (
 )
 
 // BenchmarkStore is for CPU profiles. The workers and the vacuum carry the label variant, and the
-// setup does not; see docs/store.md.
+// setup does not; see CONTRIBUTING.md.
 func BenchmarkStore(b *testing.B) {
 	for _, l := range All(DefaultRows) {
 		for _, workers := range []int{runtime.GOMAXPROCS(0), 256} {

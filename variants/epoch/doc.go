@@ -71,6 +71,22 @@
 // waits for it only while new guards keep a PruneAborted retrying. Serializable transactions take
 // the locks of package ssi. Everything else is lock-free, including compaction of the log.
 //
+// # Tuning
+//
+//   - A hash of the goroutine's stack address selects its cursor, because runtime.procPin and sync.Pool cost more.
+//   - A block has 64 xids. Larger blocks speed up Begin, but the horizon then has more xids to seal.
+//   - Readers push instead of waiting. Otherwise every commit would first have to mark its word, with another CAS.
+//   - Only the second push marks a transaction as watched. The mark costs its commit another CAS, and most
+//     transactions are looked up at most once.
+//   - The clock has its own cache line, and a session advances it by one addition after it has taken a guard. A load
+//     and a CAS would move that line between cores twice.
+//   - The last horizon and its CSN are two words, because one record would need an allocation for each horizon.
+//   - With blocks of one xid, the words of consecutive xids lie in different cache lines, to avoid false sharing.
+//   - All cursors find their segments through one shared table. If each pointed to its own segment, every idle cursor
+//     would keep an array in memory.
+//   - The fast paths are inlined, and a snapshot is written directly into its result variable.
+//   - VisibleBatch reads each row once. Separate passes for the creators and the deleters are slower.
+//
 // # The source
 //
 // This package has the protocol, one file per operation. Each mechanism is a package below internal,

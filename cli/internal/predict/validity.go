@@ -61,7 +61,7 @@ func withheld(v machine.Validity, j job.Job, seeds []job.Outcome) string {
 	case cores > max(v.BusyLocks, mostHandOvers) && slices.ContainsFunc(seeds, waitsForHandOvers):
 		return "goroutines wait to be woken as a group, which measures Go's scheduler and is not validated"
 	case padding == "false" && j.Machine.Levels[0].Transfer < leastTransfer && slices.ContainsFunc(seeds, contended):
-		return "on this machine the model finds under two thirds of the measured gain of padding; try -machine graviton2"
+		return "on this machine the model understates the measured gain of padding; try -machine graviton2"
 	}
 	return ""
 }

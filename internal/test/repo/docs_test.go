@@ -22,12 +22,15 @@ func TestQuickStart(t *testing.T) {
 	}
 }
 
-// TestLibraryExample checks that the README's Go code is an Example that go test runs.
-func TestLibraryExample(t *testing.T) {
+// TestReadmeQuotesTheTutorial checks the README's failure against the output that TestTutorial compares.
+func TestReadmeQuotesTheTutorial(t *testing.T) {
 	atRoot(t)
-	example := strings.ReplaceAll(testfile.Read(t, "variants/epoch/example_test.go"), "\n\t", "\n")
-	if code := block(t, testfile.Read(t, "README.md"), "go", 0); !strings.Contains(example, "{\n"+code+"\n// Output:") {
-		t.Errorf("the README's code differs from variants/epoch/example_test.go:\n%s", code)
+	quoted := block(t, testfile.Read(t, "README.md"), "text", 1)
+	first, last, _ := strings.Cut(quoted, "…\n")
+	output := block(t, testfile.Read(t, "docs/tutorial.md"), "output", 1)
+	if !strings.HasPrefix(first, "FAIL") || !strings.Contains(last, ".go:") ||
+		!strings.HasPrefix(output, first) || !strings.HasSuffix(output, last) {
+		t.Errorf("the README shows\n%s\nbut the tutorial has\n%s", quoted, output)
 	}
 }
 

@@ -95,7 +95,7 @@ func TestSimulator(t *testing.T) {
 			}
 			return sweep(variants, load, cores...).Curves
 		}
-		const measured = 3.6 // the gain of padding in docs/report.md
+		const measured = 2.1 // the gain of padding in docs/report.md
 		for _, name := range predict.Profiles() {
 			curves := on(name, "epoch,epoch/padding=false", "autocommit", 1, 2)
 			gain, withheld := curves[0].Last().Rate/curves[1].Last().Rate, curves[1].Last().Cores == 1
