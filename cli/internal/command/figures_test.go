@@ -48,6 +48,9 @@ func tableOf(t *testing.T, text string) [][]string {
 func figuresInCSV(t *testing.T, r *result.Run, columns ...string) (list []string) {
 	t.Helper()
 	rows := tableOf(t, string(sheet.CSV([]*result.Run{r})))
+	if len(rows) == 0 && len(verdict.Variants(verdict.Selected(r))) == 0 { // without any case, there is no header either
+		return nil
+	}
 	for _, row := range rows[1:] {
 		var parts []string
 		for _, name := range columns {
@@ -61,7 +64,12 @@ func figuresInCSV(t *testing.T, r *result.Run, columns ...string) (list []string
 //ci:skip race,fallbacks -- It only prints.
 func TestNoOutputChangesAFigure(t *testing.T) {
 	kinds := map[string]bool{}
-	for seed := range testsize.Pick(20, 500) {
+	const oneVariant = 147 // the selection then hides every case
+	for i := range testsize.Pick(20, 500) + 1 {
+		seed := i - 1
+		if i == 0 {
+			seed = oneVariant
+		}
 		r := scorecardtest.Random(uint64(seed), verdict.Finalists)
 		r.Facts.Baseline = r.Rows[0].Variant
 		r.Facts.OwnVariants = true // or else a selection adds the lines that their default variant stands for
