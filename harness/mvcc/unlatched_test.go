@@ -44,6 +44,10 @@ func TestUnlatchedReadsUseTheCopy(t *testing.T) {
 			}
 		}
 		old := begin()
+		if !old.mayAskUnlatched() && !slices.Contains([]string{"osic", "hekaton", "pipeline"}, v.Name) {
+			t.Logf("%s is skipped, because its sessions lack the optional ToleratesStaleMarks", v.Name)
+			continue
+		}
 		reads(old, -1)
 		wantError(errors.Join(put(7).Rollback(), put(2).Commit()), nil)
 		open := put(3)

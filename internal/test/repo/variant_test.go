@@ -2,6 +2,7 @@ package repo
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,8 +12,26 @@ import (
 	"xidlab/internal/test/testsize"
 )
 
-// TestAddVariant follows "Add a variant" of CONTRIBUTING.md with the example, which has no optional interface. The
-// quick size runs the tests of that variant in an overlay. The long size runs all quick tests in a copy of the tree.
+// bareSessions is a design with only sessions, and without any optional method.
+const bareSessions = `package bare
+
+import (
+	"xidlab/core"
+	"xidlab/variants/hekaton"
+)
+
+type manager struct{ core.SessionManager }
+
+func New() core.Manager { return core.SessionsOnly{Design: manager{hekaton.New()}} }
+
+func (m manager) Open(writeBack func(x, stamp core.Xid)) core.Session {
+	return struct{ core.Session }{m.SessionManager.Open(writeBack)}
+}
+`
+
+// TestAddVariant follows "Add a variant" of CONTRIBUTING.md with the example and with bareSessions. Neither has an
+// optional interface. The quick size runs their tests in an overlay. The long size runs all quick tests in a copy of
+// the tree.
 func TestAddVariant(t *testing.T) {
 	testsize.Compiles(t)
 	atRoot(t)
@@ -22,16 +41,27 @@ func TestAddVariant(t *testing.T) {
 	if testsize.Long() {
 		s.expect(`git -C "$XIDLAB" ls-files -z -co --exclude-standard | tar -c -C "$XIDLAB" --null -T - | tar -x`, 0)
 	}
-	const list, added = "variants/variants.go", "variants/onelock/onelock.go"
-	s.write(added, testfile.Read(t, "example/mine/mine.go"),
+	var changed []string
+	register := func(list, name, source string, edits ...string) {
+		file := "variants/" + name + "/" + name + ".go"
+		s.write(file, source, edits...)
+		row := fmt.Sprintf(`{Name: %q, Summary: "new", New: func() core.Manager { return %[1]s.New() }},`, name)
+		s.write(list, strings.TrimSuffix(testfile.Read(t, list), "}\n")+row+"\n}\n",
+			`"xidlab/core"`, `"xidlab/core"; "xidlab/variants/`+name+`"`)
+		changed = append(changed, file, list)
+	}
+	register("variants/variants.go", "onelock", testfile.Read(t, "example/mine/mine.go"),
 		"\npackage mine", "\npackage onelock", `"sync"`, `"xidlab/internal/sync"`)
-	const row = `{Name: "onelock", Summary: "one lock", New: func() core.Manager { return onelock.New() }},`
-	s.write(list, strings.TrimSuffix(testfile.Read(t, list), "}\n")+row+"\n}\n",
-		`"xidlab/core"`, `"xidlab/core"; "xidlab/variants/onelock"`)
+	register("variants/sessionsonly.go", "bare", bareSessions)
 
-	const suite = `--- PASS: TestManagers/onelock `
+	const documented = "Test(Managers|SessionsOnlyConform)/NAME"
+	if !strings.Contains(testfile.Read(t, "CONTRIBUTING.md"), "go test ./variants -run '"+documented+"'") {
+		t.Errorf("CONTRIBUTING.md does not select the conformance suite with %s", documented)
+	}
+	suite := strings.Replace(documented, "NAME", "(onelock|bare)", 1)
+	passed := []string{"--- PASS: TestManagers/onelock ", "--- PASS: TestSessionsOnlyConform/bare "}
 	if testsize.Long() {
-		s.expect("go test ./variants -v -run TestManagers/onelock && go test ./...", 0, suite)
+		s.expect("go test ./variants -v -run '"+suite+"' && go test ./...", 0, passed...)
 		s.expect("go test -tags sim ./variants ./cli/internal/stall ./core/coretest/starvation", 0)
 		return
 	}
@@ -40,7 +70,7 @@ func TestAddVariant(t *testing.T) {
 		t.Fatal(err)
 	}
 	replace := map[string]string{}
-	for _, name := range []string{list, added} {
+	for _, name := range changed {
 		replace[filepath.Join(clone, name)] = filepath.Join(s.dir, name)
 	}
 	overlay, err := json.Marshal(struct{ Replace map[string]string }{replace})
@@ -49,5 +79,5 @@ func TestAddVariant(t *testing.T) {
 	}
 	s.write("overlay.json", string(overlay))
 	s.expect(`go test -C "$XIDLAB" -overlay "$PWD/overlay.json" -vet=off -v ./variants \
-		-run 'TestManagers/onelock|TestFinishedTransactionIsNoOwner|TestXidsAndBytesOnAnyMachine'`, 0, suite)
+		-run '`+suite+`|TestFinishedTransactionIsNoOwner|TestXidsAndBytesOnAnyMachine'`, 0, passed...)
 }
