@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"xidlab/harness/atomicfile"
+	"xidlab/internal/revision"
 )
 
 // measurements carries out the steps of the plan whose results are missing; anew,
@@ -31,7 +32,7 @@ func measurements(ctx context.Context, j *job, anew, long bool, only []string, s
 	}
 	dir := j.folder()
 	staging := dir + ".new"
-	tools, err := os.MkdirTemp("", "xbench-build-") // in such a folder, xbench records the commit of its sources
+	tools, err := os.MkdirTemp("", revision.BuildFolder)
 	if err != nil {
 		return err
 	}

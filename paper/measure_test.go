@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/internal/revision"
 	"xidlab/internal/test/testsize"
 )
 
@@ -30,7 +31,7 @@ func main() {
 	if args[1] == "-resume" {
 		text, _ := os.ReadFile(into)
 		os.WriteFile(into, []byte(strings.NewReplacer("\"partial\": true", "\"partial\": false", "\"partial\":true", "\"partial\":false").Replace(string(text))), 0o644)
-		fmt.Fprintln(os.Stderr, "resumed")
+		fmt.Fprintln(os.Stderr, "resumed by", filepath.Base(filepath.Dir(os.Args[0])))
 		return
 	}
 	name := strings.NewReplacer("-", "", "=", "", "/", "").Replace(strings.Join(args[:len(args)-2], "_"))
@@ -97,7 +98,7 @@ func TestMeasure(t *testing.T) {
 		t.Errorf("interrupted: %q, %q", got, files("results/paper.new"))
 	}
 	os.Remove(filepath.Join(root, "stop"))
-	call(0, "resumed")
+	call(0, "resumed by "+revision.BuildFolder)
 	const all = "20260102T030405Z-2.json.gz 20260102T030405Z-mutants.json.gz"
 	if got := files("results/paper"); got != all {
 		t.Errorf("there is %q", got)
@@ -127,21 +128,28 @@ func TestMeasure(t *testing.T) {
 // TestExamplesStayOutOfReports checks that a prediction for the manual never replaces that of the paper in a report.
 func TestExamplesStayOutOfReports(t *testing.T) {
 	root := t.TempDir()
-	var predictions []string
-	for i := range plan {
-		if s := &plan[i]; s.args[0] == "predict" && s.input == "" {
-			name := fmt.Sprintf("new/machine/20260102T0304%02dZ-prediction.json", i)
-			put(t, root, name, "{}")
-			if err := install(&file{path: filepath.Join(root, name), step: s}, nil, root); err != nil {
+	machine := filepath.Join(root, "machine")
+	installed := map[*step]*file{}
+	for day := range 2 { // the second measurement replaces the first
+		for i := range plan {
+			s := &plan[i]
+			if s.args[0] != "predict" || s.input != "" {
+				continue
+			}
+			name := fmt.Sprintf("2026010%dT0304%02dZ-prediction.json", day+1, i)
+			put(t, root, "new/machine/"+name, "{}")
+			if err := install(&file{path: filepath.Join(root, "new/machine", name), step: s}, installed[s], root); err != nil {
 				t.Fatal(err)
 			}
-			predictions = append(predictions, s.name)
+			if s.example {
+				name = s.name + ".json"
+			}
+			installed[s] = &file{path: mustGlob(t, machine, name+".gz")}
 		}
-	}
-	all, _ := os.ReadDir(filepath.Join(root, "machine"))
-	listed, err := result.List(filepath.Join(root, "machine"))
-	if err != nil || len(listed) != 1 || len(all) != len(predictions) {
-		t.Errorf("the steps %v leave %v, and a report reads %v (%v)", predictions, all, listed, err)
+		all, _ := os.ReadDir(machine)
+		if listed, err := result.List(machine); err != nil || len(listed) != 1 || len(all) != len(installed) {
+			t.Errorf("day %d: %d predictions leave %v, and a report reads %v (%v)", day, len(installed), all, listed, err)
+		}
 	}
 }
 

@@ -6,6 +6,10 @@ import (
 	"strings"
 )
 
+// BuildFolder starts the name of a temporary folder for a new xbench. A program in such a folder has the commit of its
+// sources.
+const BuildFolder = "xbench-build-"
+
 // Of returns the commit of a clone, or "". A "+" follows if its code has uncommitted changes.
 // It never looks at an enclosing repository.
 // Documents and stored results are no modification: a report prefers runs of the newest version.

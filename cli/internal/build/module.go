@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"xidlab/internal/gotool"
+	"xidlab/internal/revision"
 
 	// Generated code imports these, so go mod tidy and go mod vendor must keep them.
 	_ "xidlab/harness/gate/workloads"
@@ -59,7 +60,7 @@ func Open(ctx context.Context, dir, tags string, variables ...string) (*Module, 
 	if m.goFlags.Last("overlay") != "" {
 		return nil, errors.New("GOFLAGS has -overlay, which would conflict with the overlay of xbench: remove it")
 	}
-	if m.temp, err = os.MkdirTemp("", "xbench-build-*"); err != nil {
+	if m.temp, err = os.MkdirTemp("", revision.BuildFolder); err != nil {
 		return nil, fmt.Errorf("%w: %w; set TMPDIR to a writable folder", ErrEnvironment, err)
 	}
 	return m, nil

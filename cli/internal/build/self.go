@@ -41,7 +41,7 @@ func JustBuilt() bool {
 	exe, _ := os.Executable()
 	exe = filepath.ToSlash(exe)
 	cached := strings.HasSuffix(filepath.Dir(exe), "-d") && len(filepath.Base(filepath.Dir(exe))) > 64
-	return cached || strings.Contains(exe, "/b001/exe/") || strings.Contains(exe, "/xbench-build-")
+	return cached || strings.Contains(exe, "/b001/exe/") || strings.Contains(exe, "/"+revision.BuildFolder)
 }
 
 // Version returns the version of xidlab in this program, or else the commit that it was built

@@ -19,7 +19,7 @@ func TestOnlyVariantsWithoutTheInterfaceAreSkipped(t *testing.T) {
 	if want := []string{variants.All[0].Name, variants.SessionsOnly[0].Name}; !slices.Equal(names, want) {
 		t.Errorf("got %q, want %q", names, want)
 	}
-	if plain[0].Name != "bare" {
-		t.Error("the caller's list has changed")
+	if alone := With[Guarded](t, plain); len(alone) != 1 || plain[0].Name != "bare" {
+		t.Errorf("one list gives %d variants, and then starts with %q", len(alone), plain[0].Name)
 	}
 }
