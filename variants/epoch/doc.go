@@ -84,6 +84,8 @@
 //   - With blocks of one xid, the words of consecutive xids lie in different cache lines, to avoid false sharing.
 //   - All cursors find their segments through one shared table. If each pointed to its own segment, every idle cursor
 //     would keep an array in memory.
+//   - An atomic store is a locked instruction on x86-64. So atomic.StorePlain serves where other threads may safely see
+//     the value a little later; CONTRIBUTING.md has the rules.
 //   - The fast paths are inlined, and a snapshot is written directly into its result variable.
 //   - VisibleBatch reads each row once. Separate passes for the creators and the deleters are slower.
 //
