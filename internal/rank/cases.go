@@ -11,6 +11,7 @@ import (
 // A Matrix holds the cases of a run's headline mode.
 type Matrix struct {
 	Baseline string // the first measured one of [result.RunFacts.Baseline], [result.Baseline] and all variants
+	Default  string // the baseline if the user names none
 	Threads  []int  // the thread counts, ascending
 	cases    []Case
 }
@@ -42,6 +43,7 @@ func New(r *result.Run) *Matrix {
 		if slices.ContainsFunc(rows, func(row *result.Row) bool { return row.Variant == name }) {
 			m.Baseline = name
 		}
+		m.Default = cmp.Or(m.Default, m.Baseline)
 	}
 	for _, row := range rows {
 		i := slices.IndexFunc(m.cases, func(c Case) bool { return c.Row.Threads == row.Threads && c.Row.FullName() == row.FullName() })

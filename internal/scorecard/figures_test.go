@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xidlab/harness/result"
+	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
 )
 
@@ -60,6 +61,20 @@ func TestABaselineChangesOnlyTheDivisor(t *testing.T) {
 	}
 	if compared < len(randomRuns()) {
 		t.Errorf("only %d verdicts were compared", compared)
+	}
+}
+
+// In this run, the baseline misses the final. So the rates are multiples of that of the leader.
+func TestRatesMatchSpeedupsWithoutTheBaselineInTheFinal(t *testing.T) {
+	v := verdict.Decide(scorecardtest.Random(307, verdict.Finalists))
+	base := v.Line(v.Baseline)
+	if !v.RatesFromFinal || base.InFinal() {
+		t.Fatal("the random run has changed; choose another seed")
+	}
+	for _, l := range verdict.Only(v.Lines, func(l *verdict.Line) bool { return l.Speedup != nil }) {
+		if ratio := l.Rate / base.Rate; math.Abs(ratio/l.Speedup.Median-1) > 1e-9 {
+			t.Errorf("%s has a speed-up of %v, and %v times the rate", l.Variant, l.Speedup.Median, ratio)
+		}
 	}
 }
 

@@ -106,6 +106,8 @@ type decider struct {
 	all   []rank.Case // of the workloads, at every thread count
 	cases map[Setting][]rank.Case
 	final []rank.Case // see final.go
+
+	defaultBaseline string // the baseline if the user names none
 }
 
 var settingOf = map[result.Kind]Setting{
@@ -162,6 +164,7 @@ func (d *decider) collect() {
 	d.cases = map[Setting][]rank.Case{}
 	if m := rank.New(d.Run); m != nil {
 		counts := func(b rank.Case) bool { return d.facts.Named || d.Rule == ByColumns || !rank.Unequal(d.Run, b.Row) }
+		d.defaultBaseline = m.Default
 		d.Baseline, d.all = m.Baseline, Only(measured(m.Cases(m.Threads...)), counts)
 		for _, b := range Only(measured(rank.WithoutFullTraces(m.Highest())), counts) {
 			s := settingOf[b.Row.About().Kind]
@@ -176,6 +179,7 @@ func (d *decider) collect() {
 	}
 	d.OwnMix = len(d.cases[Store]) > 0 && d.Rule >= ByStore
 	if m := rank.New(d.Run.StoreRun()); m != nil && !d.OwnMix {
+		d.defaultBaseline = cmp.Or(d.defaultBaseline, m.Default)
 		if d.cases[Store] = measured(m.Cases(m.Ends()...)); d.Baseline == "" || m.Baseline == d.facts.Baseline {
 			d.Baseline = m.Baseline
 		}

@@ -151,11 +151,15 @@ func (d *decider) folds(l *Line) bool {
 // choice, each of its cells is the variant's ratio to the leader, times the leader's ratio to the baseline.
 func (d *decider) speedup(l, base *Line, settings ...Setting) *Figure {
 	f := d.over(l, base, settings...)
-	followsChoice := d.anchored(d.Choice.Basis) && d.at == "" // a value of a sweep has direct ratios
-	if f != nil && f.InStore() && followsChoice && d.Leader != base {
+	if d.followsChoice(f) && d.Leader != base {
 		f.Summary = recentred(f.Summary, d.ratio(d.Leader, base, Store).Median/d.ratio(d.Leader, l, Store).Median)
 	}
 	return f
+}
+
+// followsChoice reports whether f belongs to an anchored column. A value of a sweep has direct ratios.
+func (d *decider) followsChoice(f *Figure) bool {
+	return f != nil && f.InStore() && d.anchored(d.Choice.Basis) && d.at == ""
 }
 
 // recentred replaces an estimate. Its interval can only grow, so it stays valid.

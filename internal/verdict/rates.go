@@ -21,7 +21,15 @@ func (d *decider) readRates(settings []Setting) {
 		return
 	}
 	median := d.over(level, level, settings...).Base
-	rate := func(l *Line) float64 { return median * d.speedup(l, level, settings...).Median }
+	isDefault := level.Variant == d.defaultBaseline || usersWithXids(level)
+	rate := func(l *Line) float64 {
+		f := d.speedup(l, level, settings...)
+		if level == d.Leader && !isDefault && d.followsChoice(f) {
+			// The table divides by this ratio. For an even number of pairs, it is not quite the inverse of f.
+			return median / d.ratio(level, l, Store).Median
+		}
+		return median * f.Median
+	}
 	faster := median // of the two, because the other may wait for a lock
 	if d.Leader.has(settings...) {
 		faster = max(faster, rate(d.Leader))
@@ -53,14 +61,16 @@ func (d *decider) compareStages(l, level *Line) {
 // rateLevel returns the variant whose median rate stands as it is. That is the default baseline if possible, so that
 // the usual table has rates in the ratios of its speed-ups. Beside a final, it is a finalist.
 func (d *decider) rateLevel(settings []Setting) *Line {
-	usersWithXids := first(d.Lines, func(l *Line) bool { return l.Adapted && !l.Timestamps })
-	order := slices.Concat([]*Line{usersWithXids, d.Line(result.Baseline)}, d.Lines)
+	order := slices.Concat([]*Line{first(d.Lines, usersWithXids), d.Line(result.Baseline)}, d.Lines)
 	order = Only(order, func(l *Line) bool { return l.has(settings...) })
 	if finalist := first(order, (*Line).InFinal); finalist != nil && d.Scope.InStore() {
 		return finalist
 	}
 	return first(order, (*Line).hasFigure)
 }
+
+// usersWithXids reports whether l is a user's engine with xids, which a run takes as its baseline.
+func usersWithXids(l *Line) bool { return l.Adapted && !l.Timestamps }
 
 // transactionTime returns [Figure.Transaction] for so many commits per second.
 func (d *decider) transactionTime(s Scope, rate float64) (ns float64) {
