@@ -1,7 +1,6 @@
 package command
 
 import (
-	"path/filepath"
 	"regexp"
 	"testing"
 
@@ -43,8 +42,10 @@ func TestLimitKeepsTheOthersRanked(t *testing.T) {
 }
 
 func TestTraceOnSessionsOnly(t *testing.T) {
-	file, _ := filepath.Abs("../../../harness/trace/testdata/pgbench-mixed.trace")
+	const file = "pgbench-mixed.trace" // a copy, because the path of the clone may have spaces
+	trace := testfile.Read(t, "../../../harness/trace/testdata/"+file)
 	t.Chdir(t.TempDir())
+	testfile.Write(t, file, trace)
 	expect := withRivals(t)
 	out := expect(oneSample+"-plots=false -variant rwmutex,osic -workload pgbench-mixed", exit.OK,
 		"pgbench-mixed-reduced has no savepoints", "on pgbench-mixed-reduced at")

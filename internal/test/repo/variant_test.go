@@ -12,17 +12,14 @@ import (
 	"xidlab/internal/test/testsize"
 )
 
-// bareSessions is a design with only sessions, and without any optional method.
+// bareSessions hides every optional method of a design with only sessions.
 const bareSessions = `package bare
 
-import (
-	"xidlab/core"
-	"xidlab/variants/hekaton"
-)
+import "xidlab/core"
 
 type manager struct{ core.SessionManager }
 
-func New() core.Manager { return core.SessionsOnly{Design: manager{hekaton.New()}} }
+func New(m core.SessionManager) core.Manager { return core.SessionsOnly{Design: manager{m}} }
 
 func (m manager) Open(writeBack func(x, stamp core.Xid)) core.Session {
 	return struct{ core.Session }{m.SessionManager.Open(writeBack)}
@@ -42,17 +39,17 @@ func TestAddVariant(t *testing.T) {
 		s.expect(`git -C "$XIDLAB" ls-files -z -co --exclude-standard | tar -c -C "$XIDLAB" --null -T - | tar -x`, 0)
 	}
 	var changed []string
-	register := func(list, name, source string, edits ...string) {
+	register := func(list, name, call, source string, edits ...string) {
 		file := "variants/" + name + "/" + name + ".go"
 		s.write(file, source, edits...)
-		row := fmt.Sprintf(`{Name: %q, Summary: "new", New: func() core.Manager { return %[1]s.New() }},`, name)
+		row := fmt.Sprintf(`{Name: %q, Summary: "new", New: func() core.Manager { return %s }},`, name, call)
 		s.write(list, strings.TrimSuffix(testfile.Read(t, list), "}\n")+row+"\n}\n",
 			`"xidlab/core"`, `"xidlab/core"; "xidlab/variants/`+name+`"`)
 		changed = append(changed, file, list)
 	}
-	register("variants/variants.go", "onelock", testfile.Read(t, "example/mine/mine.go"),
+	register("variants/variants.go", "onelock", "onelock.New()", testfile.Read(t, "example/mine/mine.go"),
 		"\npackage mine", "\npackage onelock", `"sync"`, `"xidlab/internal/sync"`)
-	register("variants/sessionsonly.go", "bare", bareSessions)
+	register("variants/sessionsonly.go", "bare", "bare.New(hekaton.New())", bareSessions)
 
 	const documented = "Test(Managers|SessionsOnlyConform)/NAME"
 	if !strings.Contains(testfile.Read(t, "CONTRIBUTING.md"), "go test ./variants -run '"+documented+"'") {
