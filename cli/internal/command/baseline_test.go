@@ -14,7 +14,7 @@ func TestOneBaselineEverywhere(t *testing.T) {
 	expect := withRivals(t)
 	const run = oneSample + "-plots=false -workload txn "
 	out := expect(run+"-details -variant rwmutex,epoch -baseline sharded/shards=02", exit.OK,
-		"× the throughput of sharded/shards=2", "speed-up over sharded/shards=2", "÷sharded/shards=2")
+		" the throughput of sharded/shards=2", "speed-up over sharded/shards=2", "÷sharded/shards=2")
 	if strings.Contains(out, "over rwmutex") || strings.Contains(out, "÷rwmutex") {
 		t.Errorf("a second baseline in\n%s", out)
 	}
@@ -28,7 +28,7 @@ func TestOneBaselineEverywhere(t *testing.T) {
 	}
 	stored := testfile.Read(t, file)
 	for flag, base := range map[string]string{"": "sharded/shards=2", " -baseline epoch": "epoch"} {
-		expect("report -o r.md"+flag, exit.OK, "× the throughput of "+base)
+		expect("report -o r.md"+flag, exit.OK, " the throughput of "+base)
 		expect("plot -kind scorecard -o p.svg"+flag, exit.OK)
 		expect("plot -o t.csv"+flag, exit.OK)
 		contains(t, testfile.Read(t, "r.md"), "speed-up over "+base)

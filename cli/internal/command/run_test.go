@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -21,8 +22,9 @@ func TestRunBeginsWithAnAnswer(t *testing.T) {
 	dir := t.TempDir()
 	out, log := succeed(t, brief(dir, "-threads", "1,2", "-slices", "1", "-variant", "rwmutex,epoch")...)
 	contains(t, out, "speed-up over rwmutex", "ops/s", "Warning: The ranking uses microbenchmarks")
-	if first, _, _ := strings.Cut(out, "\n"); !strings.Contains(first, "× the throughput of rwmutex") ||
-		strings.Contains(out, workloads.BuiltinTrace) || !strings.HasPrefix(log, "Expected duration: ") {
+	answer := regexp.MustCompile(`^.*× (\(1 sample.*\) )?the throughput of rwmutex`) // epoch may lose a single sample
+	if !answer.MatchString(out) || strings.Contains(out, workloads.BuiltinTrace) ||
+		!strings.HasPrefix(log, "Expected duration: ") {
 		t.Errorf("want the verdict first, and no details:\n%s%s", log, out)
 	}
 	if n := strings.Count(log+out, "\n"); n > 57 {
