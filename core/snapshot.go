@@ -58,7 +58,7 @@ func SetSnapshot(s *Snapshot, view View, owner, low, high Xid, at uint64) {
 // Includes reports whether x is visible. None is always visible, the owner is visible
 // unless it has rolled back, and any other x is visible if it committed before the
 // snapshot. Includes panics where Lookup would return an error, so use it on guarded
-// or fresh snapshots.
+// snapshots. Even a new snapshot can be too old if other threads use a [Collapser].
 //
 // It costs one comparison if x is below every xid that was active, aborted or
 // otherwise invisible when the snapshot was taken, and a lookup in the manager

@@ -2,6 +2,7 @@ package coretest
 
 import (
 	"context"
+	"errors"
 	"runtime"
 	"slices"
 	"strings"
@@ -284,6 +285,40 @@ func TestStressKeepsTheLimit(t *testing.T) {
 			}) {
 				t.Errorf("limit %d: %v", limit, f)
 			}
+		}
+	}
+}
+
+// An outdating manager's unguarded snapshots are too old at once, as they can be if their thread is descheduled.
+type outdating struct {
+	*rwmutex.Manager
+	collapses bool
+	err       error
+}
+
+type outdatedView struct {
+	core.View
+	err error
+}
+
+func (m outdating) Collapses() bool { return m.collapses }
+
+func (m outdating) Snapshot(self core.Xid) core.Snapshot {
+	view, owner, _, high, at := m.Manager.Snapshot(self).Parts()
+	return core.NewSnapshot(outdatedView{view, m.err}, owner, 1, high, at)
+}
+
+func (v outdatedView) Lookup(core.Xid, uint64) (bool, error) { return false, v.err }
+
+func TestUniqueKeysAcceptsOnlyCompaction(t *testing.T) {
+	compacting := func() core.Manager { return outdating{rwmutex.New(), true, core.ErrTooOld} }
+	if found := failuresOf(check{run: uniqueKeys}, compacting); len(found) > 0 {
+		t.Errorf("a manager that compacts fails: %v", found)
+	}
+	for _, m := range []outdating{{rwmutex.New(), false, core.ErrTooOld}, {rwmutex.New(), true, core.ErrForeign}} {
+		x := m.Begin()
+		if _, err := caught(func() bool { return seesNow(m, core.None, x) }); !errors.Is(err, m.err) {
+			t.Errorf("Collapses is %v: got %v, want a panic with %q", m.collapses, err, m.err)
 		}
 	}
 }
