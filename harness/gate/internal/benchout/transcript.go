@@ -75,6 +75,10 @@ var (
 	routineLine = regexp.MustCompile(`^(Benchmark\S*\s*($|--- )|goos: |goarch: |pkg: |cpu: |--- |PASS$|FAIL$)`)
 )
 
+// Under -test.v=test2json, Go 1.27 encloses the message of an error in ^O and ^N. It puts ^[ before
+// these two, ^V and ^[ itself wherever a message contains them. unmark restores the message.
+var unmark = strings.NewReplacer("\x0f", "", "\x0e", "", "\x1b\x0f", "\x0f", "\x1b\x0e", "\x0e", "\x1b"+frame, frame, "\x1b\x1b", "\x1b")
+
 // Writers returns the standard output and standard error for the process. The caller calls flush
 // after the process has ended, to parse last lines that lack a newline.
 func (t *Transcript) Writers() (stdout, stderr io.Writer, flush func()) {
@@ -83,6 +87,9 @@ func (t *Transcript) Writers() (stdout, stderr io.Writer, flush func()) {
 }
 
 func (t *Transcript) stdout(line string) {
+	if t.Event != nil && strings.ContainsAny(line, "\x0e\x0f\x1b") {
+		line = unmark.Replace(line)
+	}
 	t.Units.read(line)
 	// The messages of a benchmark follow its result, and may quote another.
 	t.reported = t.reported || t.Event == nil && t.Result != nil && strings.HasPrefix(line, "--- BENCH: ")

@@ -51,6 +51,25 @@ func TestCrashCause(t *testing.T) {
 	}
 }
 
+func TestMessagesOfGo127EqualThoseOfGo126(t *testing.T) {
+	for _, c := range []struct{ go126, go127, want string }{
+		{"    x.go:1: bad\n", "\x0f    x.go:1: bad\x0e\n", "x.go:1: bad"},
+		{"    x.go:1: \n        not equal\n", "\x0f    x.go:1: \n        not equal\x0e\n", "x.go:1: not equal"},
+		{"    x.go:1: \x1b[31mred\n", "    x.go:1: \x1b\x1b[31mred\n", "x.go:1: \x1b[31mred"},
+		{"    x.go:1: \x16\x1b\n", "\x0f    x.go:1: \x1b\x16\x1b\x1b\x0e\n", "x.go:1: \x16\x1b"},
+	} {
+		for _, printed := range []string{c.go126, c.go127} {
+			out := Transcript{Event: func(kind, _ string) { t.Errorf("%q has the event %s", printed, kind) }}
+			for line := range strings.Lines(printed) {
+				out.stdout(strings.TrimSuffix(line, "\n"))
+			}
+			if got := out.Messages(); got != c.want {
+				t.Errorf("the message of %q is %q, want %q", printed, got, c.want)
+			}
+		}
+	}
+}
+
 func TestUnitLines(t *testing.T) {
 	out := Transcript{Units: Units{}}
 	for _, line := range []string{"Unit MB/s better=higher", "BenchmarkX \tUnit hits assume=exact better=lower", "no Unit other better=lower"} {
