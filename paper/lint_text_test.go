@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark/ast"
-	extast "github.com/yuin/goldmark/extension/ast"
-	gtext "github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	extast "github.com/yuin/goldmark/v2/extension/ast"
+	gtext "github.com/yuin/goldmark/v2/text"
 )
 
 // harmless are the digits that no measurement and no count can make wrong. Each is
@@ -63,14 +63,14 @@ func lint(file, text string) (list []finding, err error) {
 		}
 	}
 	source := []byte(text)
-	copySpan := func(s gtext.Segment) { copy(prose[s.Start:s.Stop], source[s.Start:s.Stop]) }
+	copySpan := func(s gtext.Index) { copy(prose[s.Start:s.Stop], source[s.Start:s.Stop]) }
 	inReferences, level := false, 0
-	err = ast.Walk(markdown.Parser().Parse(gtext.NewReader(source)), func(n ast.Node, entering bool) (ast.WalkStatus, error) {
+	err = ast.Walk(markdown.Parse(source), func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if h, ok := n.(*ast.Heading); ok && entering {
 			if inReferences && h.Level <= level {
 				inReferences = false
 			}
-			if title := strings.ToLower(strings.TrimSpace(string(h.Lines().Value(source)))); title == "references" {
+			if title := strings.ToLower(strings.TrimSpace(gtext.NewLinesFromSegments(h.Source()).Str(source))); title == "references" {
 				inReferences, level = true, h.Level
 			}
 		}
@@ -79,16 +79,16 @@ func lint(file, text string) (list []finding, err error) {
 		}
 		switch n := n.(type) {
 		case *ast.CodeSpan:
-			if t, ok := n.FirstChild().(*ast.Text); ok && !parameter(text, t.Segment) {
-				copySpan(t.Segment) // a number that only looks like code
+			if code := n.Value.Index(); !parameter(text, code) {
+				copySpan(code) // a number that only looks like code
 			}
 			return ast.WalkSkipChildren, nil
-		case *ast.CodeBlock, *ast.FencedCodeBlock, *ast.HTMLBlock, *ast.RawHTML, *ast.AutoLink:
+		case *ast.CodeBlock, *ast.HTMLBlock, *ast.RawHTML, *ast.AutoLink:
 			return ast.WalkSkipChildren, nil
-		case *extast.Footnote: // a reference too
+		case *extast.FootnoteDefinition: // a reference too
 			return ast.WalkSkipChildren, nil
 		case *ast.Text:
-			copySpan(n.Segment)
+			copySpan(n.Value.Index())
 		}
 		return ast.WalkContinue, nil
 	})
@@ -123,7 +123,7 @@ func lint(file, text string) (list []finding, err error) {
 
 // parameter reports whether a piece of code may have digits: it is no mere number, or it
 // is one that a marker of the same paragraph has as a parameter of its workload, or as its cores.
-func parameter(text string, code gtext.Segment) bool {
+func parameter(text string, code gtext.Index) bool {
 	number := text[code.Start:code.Stop]
 	if strings.Trim(number, "0123456789.,") != "" {
 		return true

@@ -7,18 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	"github.com/yuin/goldmark/parser"
-	gtext "github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
 )
 
 // markdown is the dialect of the texts: that of GitHub, as far as they use it.
-var markdown = goldmark.New(
-	goldmark.WithExtensions(extension.Table, extension.Strikethrough, extension.Footnote),
-	goldmark.WithParserOptions(parser.WithAutoHeadingID()),
-)
+var markdown = parser.New(parser.WithExtensions(extension.TableParser, extension.StrikethroughParser, extension.FootnoteParser))
 
 // A span is a range of bytes of a text.
 type span struct{ from, to int }
@@ -136,21 +131,18 @@ func unwrapped(text string) string {
 
 // codeSpans returns where the code of a text stands: blocks and spans.
 func codeSpans(source []byte) (spans []span) {
-	add := func(s gtext.Segment) { spans = append(spans, span{s.Start, s.Stop}) }
-	_ = ast.Walk(markdown.Parser().Parse(gtext.NewReader(source)), func(n ast.Node, entering bool) (ast.WalkStatus, error) {
+	_ = ast.Walk(markdown.Parse(source), func(n ast.Node, entering bool) (ast.WalkStatus, error) {
 		if !entering {
 			return ast.WalkContinue, nil
 		}
 		switch n := n.(type) {
 		case *ast.CodeSpan:
-			for c := n.FirstChild(); c != nil; c = c.NextSibling() {
-				if t, ok := c.(*ast.Text); ok {
-					add(t.Segment)
-				}
+			for _, line := range n.Value.Indices() {
+				spans = append(spans, span{line.Start, line.Stop})
 			}
-		case *ast.CodeBlock, *ast.FencedCodeBlock:
-			for i := range n.Lines().Len() {
-				add(n.Lines().At(i))
+		case *ast.CodeBlock:
+			for _, line := range n.Value.Segments() {
+				spans = append(spans, span{line.Start, line.Stop})
 			}
 		}
 		return ast.WalkContinue, nil

@@ -21,10 +21,9 @@ import (
 	"codeberg.org/go-fonts/liberation/liberationserifbold"
 	"codeberg.org/go-fonts/liberation/liberationserifitalic"
 	"codeberg.org/go-fonts/liberation/liberationserifregular"
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/extension"
-	"github.com/yuin/goldmark/parser"
-	ghtml "github.com/yuin/goldmark/renderer/html"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	ghtml "github.com/yuin/goldmark/v2/renderer/html"
 )
 
 //go:embed print.css
@@ -37,13 +36,16 @@ func page(text string, file func(name string) ([]byte, error)) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	md := goldmark.New(
-		goldmark.WithExtensions(extension.Table, extension.Strikethrough, extension.Footnote, extension.Typographer),
-		goldmark.WithParserOptions(parser.WithAutoHeadingID()),
-		goldmark.WithRendererOptions(ghtml.WithUnsafe()), // the frames of exhibits
+	document := parser.New(
+		parser.WithExtensions(extension.TableParser, extension.StrikethroughParser, extension.FootnoteParser, extension.TypographerParser),
+		parser.WithAutoHeadingID(),
+	).Parse([]byte(source))
+	renderer := ghtml.New(
+		ghtml.WithExtensions(extension.TableHTMLRenderer, extension.StrikethroughHTMLRenderer, extension.FootnoteHTMLRenderer),
+		ghtml.WithUnsafe(), // the frames of exhibits
 	)
 	var body bytes.Buffer
-	if err := md.Convert([]byte(source), &body); err != nil {
+	if err := renderer.Render(&body, []byte(source), document); err != nil {
 		return nil, err
 	}
 	content, err := inlined(body.String(), file)

@@ -13,8 +13,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/extension"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	renderer "github.com/yuin/goldmark/v2/renderer/html"
 )
 
 func reportText(t *testing.T, write func(io.Writer) error) string {
@@ -163,7 +164,7 @@ func resultWithText(text string) *Result {
 }
 
 func TestMarkdownKeepsText(t *testing.T) {
-	md := goldmark.New(goldmark.WithExtensions(extension.GFM))
+	md, toHTML := parser.New(parser.WithExtensions(extension.GFMParser)), renderer.New(renderer.WithExtensions(extension.GFMHTMLRenderer))
 	// GitHub expands these after rendering, except in code.
 	expanded, code := regexp.MustCompile(`[$@#]|:\S+:|GH-1`), regexp.MustCompile(`<code>.*?</code>`)
 	for _, text := range []string{
@@ -172,7 +173,8 @@ func TestMarkdownKeepsText(t *testing.T) {
 		"# a #", "> a", "- a", "+ a", "1. a", "---", "HEAD~1",
 	} {
 		page := reportText(t, func(w io.Writer) error {
-			return md.Convert([]byte(reportText(t, resultWithText(text).WriteMarkdown)), w)
+			source := []byte(reportText(t, resultWithText(text).WriteMarkdown))
+			return toHTML.Render(w, source, md.Parse(source))
 		})
 		plain, want := strings.NewReplacer("<code>", "", "</code>", "").Replace(page), html.EscapeString(text)
 		if strings.Count(plain, "<td>"+want+"</td>") != 2 || !strings.Contains(plain, "<li>"+want+"</li>") ||

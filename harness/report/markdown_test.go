@@ -6,17 +6,19 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/extension"
-	renderer "github.com/yuin/goldmark/renderer/html"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	renderer "github.com/yuin/goldmark/v2/renderer/html"
 )
 
 func TestMarkdownKeepsUsersText(t *testing.T) {
-	md := goldmark.New(goldmark.WithExtensions(extension.GFM), goldmark.WithRendererOptions(renderer.WithUnsafe()))
+	md := parser.New(parser.WithExtensions(extension.GFMParser))
+	toHTML := renderer.New(renderer.WithExtensions(extension.GFMHTMLRenderer), renderer.WithUnsafe())
 	wrappers := strings.NewReplacer("<p>", "", "</p>\n", "", "<span>", "", "</span>", "")
 	for _, text := range []string{"~~old~~", "a &amp; b", "a*b*c", "* item", "***x***", `a\_b_`, "<i>x</i>", "[a](b)", "$x$ by @team"} {
 		var page bytes.Buffer
-		if err := md.Convert([]byte(escaped(literal(text))), &page); err != nil {
+		source := []byte(escaped(literal(text)))
+		if err := toHTML.Render(&page, source, md.Parse(source)); err != nil {
 			t.Fatal(err)
 		}
 		got := wrappers.Replace(page.String())
