@@ -2,8 +2,10 @@ package hook
 
 import (
 	"encoding/binary"
+	"hash"
 	"hash/fnv"
 	"math/rand/v2"
+	"slices"
 
 	"xidlab/sim/internal/order"
 )
@@ -35,6 +37,18 @@ func HashComparable[T comparable](seed Seed, v T) uint64 {
 // WriteComparable replaces maphash.WriteComparable.
 func WriteComparable[T comparable](h *Hash, v T) { order.Write(h, v) }
 
+// A Hasher replaces maphash.Hasher, whose method takes the standard Hash.
+type Hasher[T any] interface {
+	Hash(*Hash, T)
+	Equal(x, y T) bool
+}
+
+// A ComparableHasher replaces maphash.ComparableHasher.
+type ComparableHasher[T comparable] struct{}
+
+func (ComparableHasher[T]) Hash(h *Hash, v T) { WriteComparable(h, v) }
+func (ComparableHasher[T]) Equal(x, y T) bool { return x == y }
+
 // A Hash replaces maphash.Hash.
 type Hash struct{ data []byte }
 
@@ -48,6 +62,10 @@ func (h *Hash) Write(b []byte) (int, error) {
 func (h *Hash) WriteByte(b byte) error {
 	_, err := h.Write([]byte{b})
 	return err
+}
+
+func (h *Hash) Clone() (hash.Cloner, error) {
+	return &Hash{slices.Clone(Read(h, hashSite).data)}, nil
 }
 
 func (h *Hash) WriteString(s string) (int, error) { return h.Write([]byte(s)) }

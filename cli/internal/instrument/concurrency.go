@@ -52,9 +52,17 @@ func (r *rewriter) sendCase(n *ast.SendStmt) string {
 // goStatement evaluates the function and its arguments in the caller, as Go does.
 func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	var operands []ast.Expr
-	// A declared function needs no evaluation, and may not be a value if it is generic.
-	if f := typeutil.StaticCallee(r.info, n.Call); r.info.Types[n.Call.Fun].IsValue() && (f == nil || f.Signature().Recv() != nil) {
+	receiver := ""
+	method, _ := n.Call.Fun.(*ast.SelectorExpr)
+	// A declared function needs no evaluation. A generic function or method is no value until its call.
+	switch f, s := typeutil.StaticCallee(r.info, n.Call), r.info.Selections[method]; {
+	case !r.info.Types[n.Call.Fun].IsValue(), f != nil && f.Signature().Recv() == nil:
+	case f == nil || s == nil || f.Origin().Signature().TypeParams().Len() == 0:
 		operands = append(operands, n.Call.Fun)
+	case s.Kind() == types.MethodVal:
+		receiver = hookName + "Receiver := " + r.receiver(method.X, s) + "; "
+		r.moved[method] = hookName + "Receiver." + method.Sel.Name
+		defer delete(r.moved, method)
 	}
 	for _, arg := range n.Call.Args {
 		if t := r.info.Types[arg]; t.Value == nil && !t.IsNil() {
@@ -63,7 +71,7 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	}
 	before, restore := r.move(operands)
 	defer restore()
-	return fmt.Sprintf("{ %s%s%s.Go(func() { %s }) %s}", before, r.lineOf(n.Pos()), hookName, r.read(n.Call), r.lineOf(n.End()))
+	return fmt.Sprintf("{ %s%s%s.Go(func() { %s }) %s}", receiver+before, r.lineOf(n.Pos()), hookName, r.read(n.Call), r.lineOf(n.End()))
 }
 
 // selectStatement returns a switch, so that labels and break keep their meaning. Its default
@@ -123,7 +131,7 @@ func (r *rewriter) renameTypes() {
 		if !ok || modelled(t).hook == "" {
 			return true
 		}
-		r.trailer = append(r.trailer, "var _ "+r.source(n)) // the import stays in use
+		r.trailer = append(r.trailer, "var _ "+r.source(n)+modelled(t).typeArgs) // the import stays in use
 		r.renamed = append(r.renamed, renaming{n, hookName + "." + modelled(t).hook})
 		return false
 	})

@@ -152,6 +152,9 @@ func (r *rewriter) receiver(x ast.Expr, s *types.Selection) string {
 		follow()
 		field := t.Underlying().(*types.Struct).Field(i)
 		if !field.Exported() && field.Pkg() != r.pkg.Types {
+			if shared && wantsPointer(s) {
+				return "(&" + text + ")" // a go statement must not copy it
+			}
 			return text
 		}
 		text, t = text+"."+field.Name(), field.Type()

@@ -7,7 +7,7 @@ import (
 )
 
 // A substitute is the function of package hook that replaces a standard one. typeArgs
-// instantiates the standard function, if that is generic.
+// instantiates the standard function or type, if that is generic.
 type substitute struct{ hook, typeArgs string }
 
 // substituteFor returns the replacement of obj, or the zero substitute.
@@ -52,7 +52,7 @@ func modelled(obj types.Object) substitute {
 		return substitute{hook: "Hash" + obj.Name()}
 	case "hash/maphash.Comparable":
 		return substitute{"HashComparable", "[int]"}
-	case "hash/maphash.WriteComparable":
+	case "hash/maphash.WriteComparable", "hash/maphash.Hasher", "hash/maphash.ComparableHasher":
 		return substitute{obj.Name(), "[int]"}
 	case "hash/maphash.MakeSeed", "hash/maphash.Seed", "hash/maphash.Hash",
 		"context.Cause", "context.WithCancel", "context.WithCancelCause", "context.WithDeadline",

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"xidlab/cli/internal/instrument/testdata/lib"
 	"xidlab/core"
 )
 
@@ -168,6 +169,53 @@ func hashes() {
 	assert(h.Sum64() == maphash.String(seed, "key") && maphash.Comparable(seed, pair{1, 2}) != maphash.Comparable(seed, pair{2, 1}))
 }
 
+type folded struct{}
+
+func (folded) Hash(h *maphash.Hash, s string) { h.WriteByte(s[0] | 0x20) }
+func (folded) Equal(x, y string) bool         { return x[0]|0x20 == y[0]|0x20 }
+
+func hashOf[T comparable](hasher maphash.Hasher[T], v T) uint64 {
+	var h maphash.Hash
+	hasher.Hash(&h, v)
+	clone, err := h.Clone()
+	h.Reset()
+	h.WriteByte(0)
+	assert(err == nil && hasher.Equal(v, v))
+	return clone.(*maphash.Hash).Sum64()
+}
+
+func hashers() {
+	exact := maphash.ComparableHasher[string]{}
+	assert(hashOf(folded{}, "a") == hashOf(folded{}, "A") && hashOf(exact, "a") != hashOf(exact, "A") && !exact.Equal("a", "A"))
+}
+
+func (p pair) send[T int | uint](c chan<- T)      { c <- T(p.a) }
+func (p *pair) add[T int | uint](n T, c chan<- T) { p.a += int(n); c <- n }
+
+// genericMethods checks that a go statement evaluates the receiver in the caller, and copies only a value.
+func genericMethods() {
+	type outer struct{ pair }
+	c, o := make(chan int), &outer{a: 1}
+	go o.send(c)
+	o.a = 2
+	assert(<-c == 1)
+	first := o
+	go o.
+		add(3, c)
+	o = new(outer)
+	assert(<-c == 3 && first.a == 5 && o.a == 0)
+	go o.add[int](1, c)
+	assert(<-c == 1 && o.a == 1)
+	go pair.send(o.pair, c)
+	assert(<-c == 1)
+	var counter lib.Counter
+	go counter.Add(4, c)
+	assert(<-c == 4 && counter.N == 4)
+	send := o.send[int]
+	go send(c)
+	assert(<-c == 1)
+}
+
 type mailbox struct{ requests chan chan int }
 
 // Concurrent is the part of [Table] that the simulator would refuse.
@@ -180,13 +228,15 @@ func Concurrent() map[string]func() core.Manager {
 		"go":             once(goStatements),                                                              // complete
 		"select":         once(selectStatements),                                                          // complete
 		"maphash":        once(hashes),                                                                    // complete
+		"maphash.Hasher": once(hashers),                                                                   // complete
+		"generic method": once(genericMethods),                                                            // complete
 		"context":        once(contexts),                                                                  // incomplete
 		"timer":          once(timers),                                                                    // incomplete
 		"ticker":         served(everyMinute(raise), raise),                                               // incomplete
 		"busy goroutine": served(func(m *manager) { poll(m, func(time.Duration) {}) }, func(*manager) {}), // no verdict: .*managers.go.*Gosched
-		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                           // data race: C writes m.n \(concurrency.go:27\).*@(?s).*C is the goroutine.*send to channel requests +concurrency.go:34 via .*C \(goroutine\).*concurrency.go:34 via @
+		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                           // data race: C writes m.n \(concurrency.go:28\).*@(?s).*C is the goroutine.*send to channel requests +concurrency.go:35 via .*C \(goroutine\).*concurrency.go:35 via @
 		"ticker's field": served(everyMinute(func(m *manager) { m.n++ }), raise),                          // data race: .*@
-		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                  // deadlock: A waits to receive from the channel made at concurrency.go:33, .*concurrency.go:35
+		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                  // deadlock: A waits to receive from the channel made at concurrency.go:34, .*concurrency.go:36
 		"second close":   served(func(*manager) {}, func(m *manager) { close(m.requests) }),               // panic.*close of closed channel(?s).*@
 	}
 }
