@@ -206,10 +206,17 @@ func (c *cost) add(callee string, line int, value float64) {
 // lastElement matches the end of a symbol. A major version alone would not name the package.
 var lastElement = regexp.MustCompile(`([^/]*/v([2-9]|[1-9]\d+)(_test)?\.)?[^/]*$`)
 
+// genericMethod matches the name between the type arguments of a receiver and those of its method.
+var genericMethod = regexp.MustCompile(`\](\)?\.[\pL\pN_]+)\[`)
+
 // ShortName removes the start of the import path, the type arguments, and the compiler's escapes for dots.
 func ShortName(function string) string {
 	if from, to := strings.Index(function, "["), strings.LastIndex(function, "]"); 0 <= from && from < to {
-		function = function[:from] + function[to+1:]
+		method := ""
+		if m := genericMethod.FindStringSubmatch(function[from:to]); m != nil {
+			method = m[1]
+		}
+		function = function[:from] + method + function[to+1:]
 	}
 	return strings.ReplaceAll(lastElement.FindString(function), "%2e", ".")
 }

@@ -71,6 +71,8 @@ func TestShortName(t *testing.T) {
 		"github.com/go-chi/chi/v5_test.BenchmarkMux":     "chi/v5_test.BenchmarkMux",
 		"github.com/go-chi/chi/v5/middleware.Logger":     "middleware.Logger",
 		"github.com/nats-io/nats%2ego/v12.Map[a/v2.T].F": "nats.go/v12.Map.F",
+		"a/m.(*T[go.shape.int]).M[go.shape.[]a/b.C]":     "m.(*T).M",
+		"a/m.T[go.shape.[]int].M[go.shape.int].func1":    "m.T.M.func1",
 		"gopkg.in/yaml%2ev3.Unmarshal":                   "yaml.v3.Unmarshal",
 		"k8s.io/api/core/v1.(*Pod).Size":                 "v1.(*Pod).Size",
 		"example.com/v2ray.Dial":                         "v2ray.Dial",
