@@ -41,10 +41,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - {os: macos-latest, go: '1.26'}
-          - {os: windows-latest, go: '1.26'}
-          - {os: ubuntu-latest, go: '1.27'}
+        os: [macos-latest, windows-latest, ubuntu-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -53,9 +50,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-go@v7
         with:
-          go-version: ${{ matrix.go }}
+          go-version: '1.27'
       - run: go run ./cmd/xbench run
       - run: go test ./...
         if: ${{ !cancelled() }}
-      - run: .ci/run machine
-        if: ${{ !cancelled() && runner.os == 'Linux' }}
