@@ -13,7 +13,9 @@ import (
 )
 
 // markdown is the dialect of the texts: that of GitHub, as far as they use it.
-var markdown = parser.New(parser.WithExtensions(extension.TableParser, extension.StrikethroughParser, extension.FootnoteParser))
+var markdown = parser.New(
+	parser.WithExtensions(extension.NewTableParser(), extension.NewStrikethroughParser(), extension.NewFootnoteParser()),
+)
 
 // A span is a range of bytes of a text.
 type span struct{ from, to int }

@@ -37,11 +37,13 @@ func page(text string, file func(name string) ([]byte, error)) ([]byte, error) {
 		return nil, err
 	}
 	document := parser.New(
-		parser.WithExtensions(extension.TableParser, extension.StrikethroughParser, extension.FootnoteParser, extension.TypographerParser),
+		parser.WithExtensions(extension.NewTableParser(), extension.NewStrikethroughParser(), extension.NewFootnoteParser(),
+			extension.NewTypographerParser()),
 		parser.WithAutoHeadingID(),
 	).Parse([]byte(source))
 	renderer := ghtml.New(
-		ghtml.WithExtensions(extension.TableHTMLRenderer, extension.StrikethroughHTMLRenderer, extension.FootnoteHTMLRenderer),
+		ghtml.WithExtensions(extension.NewTableHTMLRenderer(), extension.NewStrikethroughHTMLRenderer(),
+			extension.NewFootnoteHTMLRenderer()),
 		ghtml.WithUnsafe(), // the frames of exhibits
 	)
 	var body bytes.Buffer

@@ -164,7 +164,8 @@ func resultWithText(text string) *Result {
 }
 
 func TestMarkdownKeepsText(t *testing.T) {
-	md, toHTML := parser.New(parser.WithExtensions(extension.GFMParser)), renderer.New(renderer.WithExtensions(extension.GFMHTMLRenderer))
+	md := parser.New(parser.WithExtensions(extension.NewGFMParser()))
+	toHTML := renderer.New(renderer.WithExtensions(extension.NewGFMHTMLRenderer()))
 	// GitHub expands these after rendering, except in code.
 	expanded, code := regexp.MustCompile(`[$@#]|:\S+:|GH-1`), regexp.MustCompile(`<code>.*?</code>`)
 	for _, text := range []string{

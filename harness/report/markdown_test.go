@@ -12,8 +12,8 @@ import (
 )
 
 func TestMarkdownKeepsUsersText(t *testing.T) {
-	md := parser.New(parser.WithExtensions(extension.GFMParser))
-	toHTML := renderer.New(renderer.WithExtensions(extension.GFMHTMLRenderer), renderer.WithUnsafe())
+	md := parser.New(parser.WithExtensions(extension.NewGFMParser()))
+	toHTML := renderer.New(renderer.WithExtensions(extension.NewGFMHTMLRenderer()), renderer.WithUnsafe())
 	wrappers := strings.NewReplacer("<p>", "", "</p>\n", "", "<span>", "", "</span>", "")
 	for _, text := range []string{"~~old~~", "a &amp; b", "a*b*c", "* item", "***x***", `a\_b_`, "<i>x</i>", "[a](b)", "$x$ by @team"} {
 		var page bytes.Buffer
