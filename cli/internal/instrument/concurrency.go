@@ -52,17 +52,9 @@ func (r *rewriter) sendCase(n *ast.SendStmt) string {
 // goStatement evaluates the function and its arguments in the caller, as Go does.
 func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	var operands []ast.Expr
-	receiver := ""
-	method, _ := n.Call.Fun.(*ast.SelectorExpr)
-	// A declared function needs no evaluation. A generic function or method is no value until its call.
-	switch f, s := typeutil.StaticCallee(r.info, n.Call), r.info.Selections[method]; {
-	case !r.info.Types[n.Call.Fun].IsValue(), f != nil && f.Signature().Recv() == nil:
-	case f == nil || s == nil || f.Origin().Signature().TypeParams().Len() == 0:
+	// A declared function needs no evaluation.
+	if f := typeutil.StaticCallee(r.info, n.Call); r.info.Types[n.Call.Fun].IsValue() && (f == nil || f.Signature().Recv() != nil) {
 		operands = append(operands, n.Call.Fun)
-	case s.Kind() == types.MethodVal:
-		receiver = hookName + "Receiver := " + r.receiver(method.X, s) + "; "
-		r.moved[method] = hookName + "Receiver." + method.Sel.Name
-		defer delete(r.moved, method)
 	}
 	for _, arg := range n.Call.Args {
 		if t := r.info.Types[arg]; t.Value == nil && !t.IsNil() {
@@ -71,7 +63,34 @@ func (r *rewriter) goStatement(n *ast.GoStmt) string {
 	}
 	before, restore := r.move(operands)
 	defer restore()
-	return fmt.Sprintf("{ %s%s%s.Go(func() { %s }) %s}", receiver+before, r.lineOf(n.Pos()), hookName, r.read(n.Call), r.lineOf(n.End()))
+	return fmt.Sprintf("{ %s%s%s.Go(func() { %s }) %s}", before, r.lineOf(n.Pos()), hookName, r.read(n.Call), r.lineOf(n.End()))
+}
+
+// generic returns the name or selector of the generic function or method that e denotes, or nil.
+// It may lack type arguments that only its use gives it, so no variable can hold it.
+func (r *rewriter) generic(e ast.Expr) ast.Expr {
+	switch index := e.(type) {
+	case *ast.IndexExpr:
+		e = index.X
+	case *ast.IndexListExpr:
+		e = index.X
+	}
+	if f, ok := r.named(e).(*types.Func); ok && f.Origin().Signature().TypeParams().Len() > 0 {
+		return ast.Unparen(e)
+	}
+	return nil
+}
+
+// moveReceiver returns the statement that evaluates the receiver of a generic method into the variable name.
+// It returns "" for a function or a method expression.
+func (r *rewriter) moveReceiver(generic ast.Expr, name string) string {
+	method, _ := generic.(*ast.SelectorExpr)
+	s := r.info.Selections[method]
+	if s == nil || s.Kind() != types.MethodVal {
+		return ""
+	}
+	r.moved[method] = name + "." + method.Sel.Name
+	return fmt.Sprintf("%s := %s; %s", name, r.receiver(method.X, s), r.lineOf(method.End()))
 }
 
 // selectStatement returns a switch, so that labels and break keep their meaning. Its default

@@ -148,12 +148,14 @@ func (r *rewriter) receiver(x ast.Expr, s *types.Selection) string {
 			text, t, shared = "(*"+r.access("Read", text, shared, x)+")", p.Elem(), true
 		}
 	}
-	for _, i := range s.Index()[:len(s.Index())-1] {
+	path := s.Index()[:len(s.Index())-1]
+	for at, i := range path {
 		follow()
 		field := t.Underlying().(*types.Struct).Field(i)
 		if !field.Exported() && field.Pkg() != r.pkg.Types {
-			if shared && wantsPointer(s) {
-				return "(&" + text + ")" // a go statement must not copy it
+			// A go statement copies the result, which is wrong if the method gets a pointer into it.
+			if shared && wantsPointer(s) && !throughPointer(t, path[at:]) {
+				return "(&" + text + ")"
 			}
 			return text
 		}

@@ -23,6 +23,11 @@ func TestManagers(t *testing.T) {
 	if err != nil || len(overlay.Refused) > 0 {
 		t.Fatal(err, overlay)
 	}
+	// Only a child process compiles the hooks. Reading them lets the test cache notice a change.
+	hooks, _ := filepath.Glob("../../../sim/hook/*.go")
+	for _, name := range hooks {
+		testfile.Read(t, name)
+	}
 	dir, replace := t.TempDir(), map[string]string{}
 	for name, text := range overlay.Files {
 		if !strings.Contains(name, "testdata") {

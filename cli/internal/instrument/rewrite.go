@@ -206,6 +206,10 @@ func (r *rewriter) target(e ast.Expr, n *ast.AssignStmt) string {
 func (r *rewriter) move(operands []ast.Expr) (statements string, restore func()) {
 	for i, e := range operands {
 		names := fmt.Sprint(hookName, i)
+		if generic := r.generic(e); generic != nil {
+			statements += r.moveReceiver(generic, names)
+			continue
+		}
 		if results, ok := r.info.TypeOf(e).(*types.Tuple); ok {
 			for j := 1; j < results.Len(); j++ {
 				names += fmt.Sprint(", ", hookName, i+j) // only the last operand has several
@@ -220,6 +224,7 @@ func (r *rewriter) move(operands []ast.Expr) (statements string, restore func())
 	return statements, func() {
 		for _, e := range operands {
 			delete(r.moved, e)
+			delete(r.moved, r.generic(e))
 		}
 	}
 }

@@ -94,6 +94,16 @@ func wantsPointer(s *types.Selection) bool {
 	return ok
 }
 
+// throughPointer reports whether one of the nested fields of the struct t with the indexes in path is a pointer.
+func throughPointer(t types.Type, path []int) bool {
+	for _, i := range path {
+		if t = t.Underlying().(*types.Struct).Field(i).Type(); is[*types.Pointer](t) {
+			return true
+		}
+	}
+	return false
+}
+
 // calls returns the function calls in exprs, without conversions and built-ins.
 func calls(info *types.Info, exprs ...ast.Expr) (found []*ast.CallExpr) {
 	for _, e := range exprs {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"hash/maphash"
+	"runtime"
 	"sync"
 	"time"
 
@@ -214,7 +215,44 @@ func genericMethods() {
 	send := o.send[int]
 	go send(c)
 	assert(<-c == 1)
+
+	handle := lib.NewHandle()
+	old := handle
+	go handle.Add(1, c)
+	handle = lib.NewHandle()
+	assert(<-c == 1 && old.N == 1)
 }
+
+func (p *pair) echo[A, B, C any](v C, c chan<- C) { c <- v }
+func (p pair) plus[T int | uint](n T) T           { return T(p.a) + n }
+func same[T any](v T) T                           { return v }
+func apply(f func(int) int, c chan<- int)         { c <- f(10) }
+
+func callersLine() int {
+	_, _, line, _ := runtime.Caller(1)
+	return line
+}
+
+// genericOperands checks the inferred type arguments, the order and the lines of the operands of a go statement.
+func genericOperands() {
+	c, p := make(chan int), &pair{a: 1}
+	go p.echo[bool, bool](1, c)
+	assert(<-c == 1)
+	go (*pair).echo[bool, bool](p, 2, c)
+	assert(<-c == 2)
+	go apply(same, c)
+	assert(<-c == 10)
+	go apply(p.plus, c)
+	p.a = 2
+	assert(<-c == 11)
+	go func() *pair { p.b = 3; return p }().add(func() int { return p.b }(), c)
+	assert(<-c == 3)
+	go p.
+		add(callersLine(), c)
+	assert(<-c == callersLine()-1)
+}
+
+var sharedHash maphash.Hash
 
 type mailbox struct{ requests chan chan int }
 
@@ -222,21 +260,23 @@ type mailbox struct{ requests chan chan int }
 func Concurrent() map[string]func() core.Manager {
 	raise := func(m *manager) { m.Lock(); m.n = 1; m.Unlock() }
 	return map[string]func() core.Manager{
-		"server":         served(counter, ask),                                                            // complete
-		"idle on a Cond": served(waitsOnCond, raise),                                                      // complete
-		"global channel": with(func(m *manager, i int) { <-token; m.n++; token <- i }),                    // complete
-		"go":             once(goStatements),                                                              // complete
-		"select":         once(selectStatements),                                                          // complete
-		"maphash":        once(hashes),                                                                    // complete
-		"maphash.Hasher": once(hashers),                                                                   // complete
-		"generic method": once(genericMethods),                                                            // complete
-		"context":        once(contexts),                                                                  // incomplete
-		"timer":          once(timers),                                                                    // incomplete
-		"ticker":         served(everyMinute(raise), raise),                                               // incomplete
-		"busy goroutine": served(func(m *manager) { poll(m, func(time.Duration) {}) }, func(*manager) {}), // no verdict: .*managers.go.*Gosched
-		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                           // data race: C writes m.n \(concurrency.go:28\).*@(?s).*C is the goroutine.*send to channel requests +concurrency.go:35 via .*C \(goroutine\).*concurrency.go:35 via @
-		"ticker's field": served(everyMinute(func(m *manager) { m.n++ }), raise),                          // data race: .*@
-		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                  // deadlock: A waits to receive from the channel made at concurrency.go:34, .*concurrency.go:36
-		"second close":   served(func(*manager) {}, func(m *manager) { close(m.requests) }),               // panic.*close of closed channel(?s).*@
+		"server":         served(counter, ask),                                                                 // complete
+		"idle on a Cond": served(waitsOnCond, raise),                                                           // complete
+		"global channel": with(func(m *manager, i int) { <-token; m.n++; token <- i }),                         // complete
+		"go":             once(goStatements),                                                                   // complete
+		"select":         once(selectStatements),                                                               // complete
+		"maphash":        once(hashes),                                                                         // complete
+		"maphash.Hasher": once(hashers),                                                                        // complete
+		"generic method": once(genericMethods),                                                                 // complete
+		"generic value":  once(genericOperands),                                                                // complete
+		"cloned Hash":    beside(func(*manager) { sharedHash.Clone() }, func(*manager) { sharedHash.Reset() }), // data race: .*maphash.Hash
+		"context":        once(contexts),                                                                       // incomplete
+		"timer":          once(timers),                                                                         // incomplete
+		"ticker":         served(everyMinute(raise), raise),                                                    // incomplete
+		"busy goroutine": served(func(m *manager) { poll(m, func(time.Duration) {}) }, func(*manager) {}),      // no verdict: .*managers.go.*Gosched
+		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                                // data race: C writes m.n \(concurrency.go:29\).*@(?s).*C is the goroutine.*send to channel requests +concurrency.go:36 via .*C \(goroutine\).*concurrency.go:36 via @
+		"ticker's field": served(everyMinute(func(m *manager) { m.n++ }), raise),                               // data race: .*@
+		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                       // deadlock: A waits to receive from the channel made at concurrency.go:35, .*concurrency.go:37
+		"second close":   served(func(*manager) {}, func(m *manager) { close(m.requests) }),                    // panic.*close of closed channel(?s).*@
 	}
 }
