@@ -174,6 +174,7 @@ func (s *Sides) basePackages(ctx context.Context, patterns []string, work select
 			patterns = append(patterns, old)
 		}
 	}
+	s.updateRequirements(ctx, patterns)
 	return a.packages(ctx, patterns)
 }
 

@@ -67,17 +67,17 @@ func TestRenamedFunctionAndChangedCaller(t *testing.T) {
 
 func TestShortName(t *testing.T) {
 	for symbol, want := range map[string]string{
-		"github.com/go-chi/chi/v5.(*Mux).ServeHTTP":      "chi/v5.(*Mux).ServeHTTP",
-		"github.com/go-chi/chi/v5_test.BenchmarkMux":     "chi/v5_test.BenchmarkMux",
-		"github.com/go-chi/chi/v5/middleware.Logger":     "middleware.Logger",
-		"github.com/nats-io/nats%2ego/v12.Map[a/v2.T].F": "nats.go/v12.Map.F",
-		"a/m.(*T[go.shape.int]).M[go.shape.[]a/b.C]":     "m.(*T).M",
-		"a/m.T[go.shape.[]int].M[go.shape.int].func1":    "m.T.M.func1",
-		"gopkg.in/yaml%2ev3.Unmarshal":                   "yaml.v3.Unmarshal",
-		"k8s.io/api/core/v1.(*Pod).Size":                 "v1.(*Pod).Size",
-		"example.com/v2ray.Dial":                         "v2ray.Dial",
-		"math/rand/v2.Int":                               "rand/v2.Int",
-		"runtime.mallocgc":                               "runtime.mallocgc",
+		"github.com/go-chi/chi/v5.(*Mux).ServeHTTP":         "chi/v5.(*Mux).ServeHTTP",
+		"github.com/go-chi/chi/v5_test.BenchmarkMux":        "chi/v5_test.BenchmarkMux",
+		"github.com/go-chi/chi/v5/middleware.Logger":        "middleware.Logger",
+		"github.com/nats-io/nats%2ego/v12.Map[a/v2.T].F":    "nats.go/v12.Map.F",
+		"a/m.(*T[go.shape.int]).M[go.shape.[]a/b.C]":        "m.(*T).M",
+		"a/m.T[go.shape.[]int].Größe_2[go.shape.int].func1": "m.T.Größe_2.func1",
+		"gopkg.in/yaml%2ev3.Unmarshal":                      "yaml.v3.Unmarshal",
+		"k8s.io/api/core/v1.(*Pod).Size":                    "v1.(*Pod).Size",
+		"example.com/v2ray.Dial":                            "v2ray.Dial",
+		"math/rand/v2.Int":                                  "rand/v2.Int",
+		"runtime.mallocgc":                                  "runtime.mallocgc",
 	} {
 		if got := ShortName(symbol); got != want {
 			t.Errorf("%s is shortened to %s, want %s", symbol, got, want)
