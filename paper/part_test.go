@@ -60,3 +60,11 @@ func TestUnwrapped(t *testing.T) {
 		}
 	}
 }
+
+func TestCodeSpansParseOnce(t *testing.T) {
+	source := []byte(strings.Repeat("a `b`\n\n```\nc\n```\n\n", 50))
+	parse := testing.AllocsPerRun(5, func() { markdown.Parse(source) })
+	if got := testing.AllocsPerRun(5, func() { codeSpans(source) }); got > 1.5*parse {
+		t.Errorf("%v allocations, but parsing takes %v", got, parse)
+	}
+}
