@@ -19,15 +19,3 @@ func (s *Spin) Unlock() { s.held.Store(false) }
 
 // Put sets an entry.
 func Put[M ~map[K]V, K comparable, V any](m M, k K, v V) { m[k] = v }
-
-// A Counter promotes a generic method from a field that other packages cannot name.
-type Counter struct{ count }
-
-type count struct{ N int }
-
-func (c *count) Add[T int | uint](n T, done chan<- T) { c.N += int(n); done <- n }
-
-// A Handle promotes that method from a pointer.
-type Handle struct{ *count }
-
-func NewHandle() Handle { return Handle{new(count)} }

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"xidlab/cli/internal/instrument/testdata/lib"
+	"xidlab/cli/internal/instrument/testdata/promoted"
 	"xidlab/core"
 )
 
@@ -209,17 +209,17 @@ func genericMethods() {
 	assert(<-c == 1 && o.a == 1)
 	go pair.send(o.pair, c)
 	assert(<-c == 1)
-	var counter lib.Counter
+	var counter promoted.Counter
 	go counter.Add(4, c)
 	assert(<-c == 4 && counter.N == 4)
 	send := o.send[int]
 	go send(c)
 	assert(<-c == 1)
 
-	handle := lib.NewHandle()
+	handle := promoted.NewHandle()
 	old := handle
 	go handle.Add(1, c)
-	handle = lib.NewHandle()
+	handle = promoted.NewHandle()
 	assert(<-c == 1 && old.N == 1)
 }
 
