@@ -16,8 +16,7 @@ var (
 	// [Manager.PeekNext].
 	ErrUnallocated = errors.New("not allocated yet")
 
-	// ErrNotCommitted: ObserveCommitted was given an Xid below PeekNext that is not
-	// committed.
+	// ErrNotCommitted: ObserveCommitted was given an Xid that is active or aborted.
 	ErrNotCommitted = errors.New("not committed")
 
 	// ErrDuplicate: CommitGroup was given one Xid twice.

@@ -8,12 +8,14 @@ package core
 //
 // No method changes what any other call may return.
 type GuardLister interface {
-	// GuardCSNs returns a new slice, in any order and possibly with duplicates. Every live guard and serializable
-	// transaction, and every later one, has a CSN that is in the slice or is at least from. Like OldestCSN of a
-	// Sequencer, it ignores pins and active xids, and RetainSnapshot may later register another snapshot.
+	// GuardCSNs returns a new slice, in any order and possibly with duplicates. Every protected snapshot (see
+	// Retainer.OldestRequired), and every later one, has a CSN that is in the slice or is at least from. A manager notes
+	// only the first Snapshot of a transaction, so it lowers from to that CSN. Like OldestCSN of a Sequencer, it ignores
+	// pins and transactions without a snapshot, and RetainSnapshot may later register another snapshot.
 	//
-	// If no other call is running, from is at least the CSN of every commit. Each listed CSN then includes the same
-	// commits as a live guard, or all commits. A [Lagger] is exempt from these two rules.
+	// If no other call is running, from is at least the CSN of every commit that precedes the Snapshot calls of all active
+	// transactions. Each listed CSN then includes the same commits as a protected snapshot, or all commits. A [Lagger] is
+	// exempt from these two rules.
 	GuardCSNs() (csns []uint64, from uint64)
 
 	// Lists reports whether outer is the receiver itself. A type that embeds a GuardLister may have guards of its

@@ -30,10 +30,16 @@ type Manager interface {
 	// called has the smaller Xid. It panics with [ErrExhausted] after MaxXid.
 	Begin() Xid
 
-	// Snapshot returns a snapshot that includes every transaction committed so far
-	// and none that commits later. If self is active, it is the snapshot's owner;
-	// otherwise (None, finished, never handed out) the snapshot has no owner. For
-	// statement-level snapshots, call it again for each statement.
+	// Snapshot(None) is not protected from vacuum, so a reader without a transaction
+	// must call [Retainer.Retain] instead. Snapshot(self) is protected until self finishes.
+	//
+	// The snapshot includes every transaction committed so far and none that commits
+	// later. If self is active, it is the snapshot's owner; otherwise (None, finished,
+	// never handed out) the snapshot has no owner, and no protection. For statement-level
+	// snapshots, call it again for each statement. That takes no more memory in the manager.
+	//
+	// Until the owner commits or aborts, its snapshots hold back the horizon and compaction
+	// as a [Guard] does, and their answers never change or fail. They do not defer a prune.
 	Snapshot(self Xid) Snapshot
 
 	// Commit commits x: every later snapshot includes it. Errors: ErrNotActive,
@@ -108,7 +114,7 @@ func AllocateCommitted(m Manager) Xid {
 type Retainer interface {
 	// Retain takes a snapshot, as Manager.Snapshot does, and registers it as a
 	// guard. The two steps are atomic, so no concurrent horizon can miss the
-	// snapshot.
+	// snapshot. Its protection lasts until Release, whenever self finishes.
 	Retain(self Xid) Guard
 
 	// RetainSnapshot registers an existing snapshot as a guard. Before the call, s may
@@ -122,32 +128,33 @@ type Retainer interface {
 	// earlier instant would have returned a horizon that passes s, or the manager compacts
 	// its log (see [Collapser]). Otherwise the call succeeds. The zero Snapshot and
 	// another manager's snapshot fail with ErrForeign.
+	//
+	// The call never fails for a result of Snapshot whose owner is still active. It need not
+	// fail because of a prune if s has an active owner from Retain or [Snapshot.WithOwner].
 	RetainSnapshot(s Snapshot) (Guard, error)
 
 	// OldestRequired returns the horizon for vacuum: the oldest Xid that a transaction
 	// or reader may still need. If nothing holds the horizon back, it returns PeekNext
 	// and false. The horizon is never above an active Xid, a pinned Xid, or an Xid that
-	// committed after the snapshot of a live guard (including the guard's owner; aborted
-	// xids do not count). It equals the minimum of these if no other call is running,
+	// committed after a protected snapshot (including a guard's owner; aborted xids do not
+	// count). It equals the minimum of these if no other call is running,
 	// and may be lower otherwise or in a [Lagger]. It moves backwards only if an older Xid
 	// is newly pinned. A pin at or above PeekNext takes effect once the allocator passes it.
 	//
-	// Only guards, pins, active transactions and registered serializable
-	// transactions (see [Serializer]) hold the horizon back. A reader that may run
-	// concurrently with vacuum must therefore retain its snapshot.
+	// A snapshot is protected while it is a live guard. A result of Snapshot or
+	// BeginSerializable (see [Serializer]) is protected while its owner is active.
 	OldestRequired() (Xid, bool)
 }
 
 // A Collapser is a Retainer that may compact its log: to save memory, it
-// discards the order in which transactions finished once no live guard depends
-// on it. Only guards prevent compaction; active transactions and pins do not.
+// discards the order in which transactions finished once no protected snapshot depends
+// on it. A pin, or a transaction without a snapshot, does not prevent compaction.
 type Collapser interface {
 	// Collapses reports whether the manager compacts; the result is constant. In a
 	// manager that compacts, a snapshot can become too old as soon as a transaction
 	// finishes, or a reserved xid is discarded, after the snapshot was taken.
 	// RetainSnapshot, Lookup and InProgress may then return ErrTooOld for it. This does
-	// not happen if a guard at least as old as the snapshot has been live the whole
-	// time.
+	// not happen if a snapshot at least as old has been protected the whole time.
 	Collapses() bool
 }
 
@@ -178,14 +185,15 @@ func IsPinned(p Pinner, x Xid) bool { return p.PinCount(x) > 0 }
 // A Pruner frees the records of aborted transactions once no row version refers to them.
 type Pruner interface {
 	// PruneAborted forgets the aborted xids below the given xid, and returns how
-	// many this call forgot. Call it only after vacuum has removed every version
-	// that refers to them, because Status and later snapshots treat a forgotten Xid
-	// as committed.
+	// many this call forgot. Status and later snapshots treat a forgotten Xid as
+	// committed. So call it only after vacuum has removed the versions that these xids
+	// created, and has cleared them as the deleters of other versions; see [Vacuum].
 	//
 	// A pinned Xid is not forgotten. While any guard whose snapshot predates the
 	// prune is live, the prune is deferred. When the last such guard is released,
 	// the prune forgets the xids that aborted before the call and are not pinned at
-	// that time.
+	// that time. The snapshots of an active transaction do not defer the prune, and still
+	// treat the forgotten xids as aborted.
 	PruneAborted(below Xid) int
 }
 
@@ -194,9 +202,12 @@ type Recoverer interface {
 	// ObserveCommitted replays the commit of x. If x is at or above PeekNext, x and
 	// the unallocated xids below it become committed (visible to later snapshots
 	// only), and PeekNext becomes x+1. Memory use does not depend on the size of
-	// that gap. If x is below PeekNext, nothing changes: the result is nil if x is
-	// committed, and ErrNotCommitted otherwise. If x is above MaxXid, the result is
-	// ErrXidRange.
+	// that gap. If x is reserved, it becomes committed in the same way. The result is
+	// nil if x is committed already, ErrNotCommitted if it is active or aborted, and
+	// ErrXidRange if it is above MaxXid.
+	//
+	// A call that succeeds also discards the reserved xids below x, because rows of the
+	// log may carry them. So every Xid that is handed out afterwards is above x.
 	ObserveCommitted(x Xid) error
 }
 

@@ -15,11 +15,11 @@ type Sequencer interface {
 	// s is the caller's session, or nil. A manager may know only the CSN of that session's latest Commit.
 	CommitCSN(s Session, x Xid) uint64
 
-	// OldestCSN returns at most the CSN of every live guard and serializable transaction, and of every later one.
+	// OldestCSN returns at most the CSN of every protected snapshot (see Retainer.OldestRequired), and of every later one.
 	// If there are none and no other call is running, it returns at least the CSN of every commit, except in a [Lagger].
 	//
-	// It ignores pins and active xids. RetainSnapshot may later register an older snapshot. A store that has
-	// vacuumed by this CSN must refuse such a snapshot itself.
+	// It ignores pins and transactions without a snapshot. RetainSnapshot may later register an older snapshot. A store
+	// that has vacuumed by this CSN must refuse such a snapshot itself.
 	OldestCSN() uint64
 
 	// Sequences reports whether outer is the receiver itself. A type that embeds a Sequencer inherits its methods,

@@ -5,9 +5,10 @@ package core
 // any) unless the owner rolls back.
 //
 // Includes(x) never changes for any x other than the owner. A snapshot held by
-// a [Guard] is valid until the guard is released. Any other snapshot is valid
-// until a prune or a compaction (see [Collapser]) passes it. After that, each
-// lookup returns either the correct answer or [ErrTooOld].
+// a [Guard] is valid until the guard is released, and one from [Manager.Snapshot]
+// until its owner finishes. Any other snapshot is valid until a prune or a
+// compaction (see [Collapser]) passes it. After that, each lookup returns either
+// the correct answer or [ErrTooOld].
 //
 // A Snapshot is a small value that is safe to copy and to use concurrently. The
 // zero Snapshot belongs to no manager. It includes [None], and returns
@@ -57,8 +58,8 @@ func SetSnapshot(s *Snapshot, view View, owner, low, high Xid, at uint64) {
 
 // Includes reports whether x is visible. None is always visible, the owner is visible
 // unless it has rolled back, and any other x is visible if it committed before the
-// snapshot. Includes panics where Lookup would return an error, so use it on guarded
-// snapshots. Even a new snapshot can be too old if other threads use a [Collapser].
+// snapshot. Includes panics where Lookup would return an error, so use it on protected
+// snapshots. Even a new Snapshot(None) can be too old if other threads use a [Collapser].
 //
 // It costs one comparison if x is below every xid that was active, aborted or
 // otherwise invisible when the snapshot was taken, and a lookup in the manager
@@ -103,7 +104,8 @@ func (s Snapshot) Lookup(x Xid) (bool, error) {
 
 // WithOwner returns s with owner x, for a transaction that obtains its Xid
 // late, at its first write: x must be an Xid that the caller has begun. The
-// previous owner, if any, is no longer treated specially.
+// previous owner, if any, is no longer treated specially. The manager does not
+// learn of x, so x does not protect s: take s with [Retainer.Retain].
 func (s Snapshot) WithOwner(x Xid) Snapshot {
 	s.owner = x
 	return s

@@ -27,6 +27,9 @@ func (m *Manager) Fingerprint(buf []byte, snaps ...core.Snapshot) []byte {
 	for _, v := range m.guards {
 		readers = append(readers, v.at)
 	}
+	for v := range m.firsts {
+		readers = append(readers, v.at)
+	}
 	for _, p := range m.deferred {
 		readers = append(readers, p.at)
 	}
@@ -53,6 +56,11 @@ func (m *Manager) Fingerprint(buf []byte, snaps ...core.Snapshot) []byte {
 		instant(t.began)
 		instant(t.ended)
 		instant(t.committed)
+		if t.first != nil && t.ended == 0 {
+			instant(t.first.at)
+		} else {
+			instant(0)
+		}
 		if t.aborted {
 			put(1)
 		} else {
@@ -62,7 +70,8 @@ func (m *Manager) Fingerprint(buf []byte, snaps ...core.Snapshot) []byte {
 	put(uint64(len(m.observed)))
 	for _, g := range m.observed {
 		put(uint64(g.from))
-		put(uint64(g.to)) // a snapshot's bound tells which of the two is older
+		put(uint64(g.to))
+		instant(g.at)
 	}
 	put(uint64(len(m.givenUp)))
 	for _, x := range slices.Sorted(maps.Keys(m.givenUp)) {
@@ -94,7 +103,9 @@ func (m *Manager) Fingerprint(buf []byte, snaps ...core.Snapshot) []byte {
 			put(uint64(owner))
 			put(uint64(high))
 			instant(v.at)
-			if m.mayHaveCollapsed(v) {
+			if v.held() {
+				put(1 + uint64(v.holder.xid))
+			} else if m.mayHaveCollapsed(v) {
 				put(1)
 			} else {
 				put(0)

@@ -9,16 +9,53 @@ import (
 // A view is the manager's side of a snapshot. All that a snapshot knows is its
 // instant.
 type view struct {
-	m  *Manager
-	at uint64
+	m      *Manager
+	at     uint64
+	holder *tx // protects the snapshot until it finishes, or nil
 }
 
+func (v *view) held() bool { return v.holder != nil && v.holder.ended == 0 }
+
 func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
+	s := m.capture(self)
+	if v, _ := m.own(s); ownerOf(s) != core.None {
+		m.collapsed = m.collapsible()
+		if v.holder = m.txs[self]; v.holder.first == nil {
+			v.holder.first = v
+		}
+	}
+	return s
+}
+
+// capture takes a snapshot that nothing protects yet.
+func (m *Manager) capture(self core.Xid) core.Snapshot {
 	if m.Status(self) != core.Active {
 		self = core.None
 	}
 	at := m.tick()
-	return core.NewSnapshot(&view{m, at}, self, 1, m.next, at)
+	return core.NewSnapshot(&view{m: m, at: at}, self, 1, m.next, at)
+}
+
+func ownerOf(s core.Snapshot) core.Xid { _, owner, _, _, _ := s.Parts(); return owner }
+
+// firsts yields the first snapshot of each active transaction. Its later ones hide no more.
+func (m *Manager) firsts(yield func(*view) bool) {
+	for _, t := range m.begun {
+		if t.first != nil && t.ended == 0 && !yield(t.first) {
+			return
+		}
+	}
+}
+
+// oldestProtected returns the instant of the oldest guard or snapshot of an active transaction, or else limit.
+func (m *Manager) oldestProtected(limit uint64) uint64 {
+	for _, v := range m.guards {
+		limit = min(limit, v.at)
+	}
+	for v := range m.firsts {
+		limit = min(limit, v.at)
+	}
+	return limit
 }
 
 func (v *view) Lookup(x core.Xid, at uint64) (bool, error) {
@@ -40,14 +77,14 @@ func (v *view) InProgress(low, high core.Xid, at uint64) (core.XidSet, error) {
 	}), nil
 }
 
-func (m *Manager) Retain(self core.Xid) core.Guard { return m.guard(m.Snapshot(self)) }
+func (m *Manager) Retain(self core.Xid) core.Guard { return m.guard(m.capture(self)) }
 
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	v, ok := m.own(s)
 	if !ok {
 		return core.Guard{}, core.ErrForeign
 	}
-	if m.passed(v, m.answered) {
+	if m.passed(v, m.answered) || m.forgot > v.at && m.Status(ownerOf(s)) != core.Active {
 		return core.Guard{}, core.ErrTooOld
 	}
 	return m.guard(s), nil
@@ -56,11 +93,14 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 // MayRefuse reports whether the contract lets an implementation reject
 // RetainSnapshot(s) although m accepts it. That is allowed if a call of
 // OldestRequired could have returned a horizon past s, or if the implementation may
-// have compacted state that s needs.
+// have pruned or compacted state that s needs. It is not while the owner of s protects it.
 func (m *Manager) MayRefuse(s core.Snapshot) bool {
 	v, ok := m.own(s)
 	m.reached = max(m.reached, m.Required())
-	return !ok || m.passed(v, m.reached) || m.mayHaveCollapsed(v)
+	if ok && v.held() && v.holder.xid == ownerOf(s) {
+		return false
+	}
+	return !ok || m.passed(v, m.reached) || m.forgot > v.at || m.mayHaveCollapsed(v)
 }
 
 // LetCollapse tells m that the implementation under test compacts its log, so that m
@@ -68,8 +108,8 @@ func (m *Manager) MayRefuse(s core.Snapshot) bool {
 func (m *Manager) LetCollapse() { m.collapses = true }
 
 // mayHaveCollapsed reports whether another manager may have given up what v can
-// tell apart: something has finished after v, and then no guard lived that is as
-// old as v.
+// tell apart: something has finished after v, and then no snapshot was protected
+// that is as old as v.
 func (m *Manager) mayHaveCollapsed(v *view) bool {
 	if !m.collapses {
 		return false
@@ -114,17 +154,11 @@ func (m *Manager) GaveUp(x core.Xid, s core.Snapshot, no uint64) bool {
 	return true
 }
 
-// collapsible returns the first instant that no guard has ever let anybody give up.
-func (m *Manager) collapsible() uint64 {
-	oldest := m.now + 1
-	for _, v := range m.guards {
-		oldest = min(oldest, v.at)
-	}
-	return max(m.collapsed, oldest)
-}
+// collapsible returns the first instant that the protected snapshots have never let anybody give up.
+func (m *Manager) collapsible() uint64 { return max(m.collapsed, m.oldestProtected(m.now+1)) }
 
 // MayForget reports whether an implementation may return ErrTooOld from lookups
-// in s. That is allowed if no guard protects s and [Manager.MayRefuse] reports true for s.
+// in s. That is allowed if nothing protects s and [Manager.MayRefuse] reports true for s.
 func (m *Manager) MayForget(s core.Snapshot) bool {
 	v, ok := m.own(s)
 	for _, g := range m.guards {
@@ -132,14 +166,14 @@ func (m *Manager) MayForget(s core.Snapshot) bool {
 			return false
 		}
 	}
-	return m.MayRefuse(s)
+	return m.MayRefuse(s) && !(ok && v.held())
 }
 
 // passed reports whether a horizon has passed v: what v hides, and has
 // committed, may have lost the versions that v needs.
 func (m *Manager) passed(v *view, horizon core.Xid) bool {
 	first, hides := m.hidden(v)
-	return hides && first < horizon || m.forgot > v.at
+	return hides && first < horizon
 }
 
 // hidden returns the smallest Xid that v hides and that has committed since.
@@ -222,7 +256,7 @@ func (m *Manager) answer(h core.Xid) {
 }
 
 // Required returns the current result of OldestRequired without recording it as a horizon. It is the minimum of
-// PeekNext, the active xids, the pinned xids, and the xids that committed after the snapshot of a live guard.
+// PeekNext, the active xids, the pinned xids, and the xids that committed after a protected snapshot.
 func (m *Manager) Required() core.Xid {
 	h := m.next
 	if x, ok := m.OldestActive(); ok {
@@ -231,10 +265,8 @@ func (m *Manager) Required() core.Xid {
 	if x, ok := m.OldestPinned(); ok {
 		h = min(h, x)
 	}
-	for _, v := range m.guards {
-		if x, ok := m.hidden(v); ok {
-			h = min(h, x)
-		}
+	if x, ok := m.hidden(&view{at: m.oldestProtected(m.now + 1)}); ok { // a later snapshot hides no more
+		h = min(h, x)
 	}
 	return h
 }

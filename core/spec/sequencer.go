@@ -14,13 +14,7 @@ func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
 }
 
 // OldestCSN implements [core.Sequencer].
-func (m *Manager) OldestCSN() uint64 {
-	oldest := m.now
-	for _, v := range m.guards {
-		oldest = min(oldest, v.at)
-	}
-	return oldest
-}
+func (m *Manager) OldestCSN() uint64 { return m.oldestProtected(m.now) }
 
 // Lists implements [core.GuardLister].
 func (m *Manager) Lists(outer core.GuardLister) bool { return outer == m }
@@ -30,5 +24,9 @@ func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
 	for _, v := range m.guards {
 		csns = append(csns, v.at)
 	}
-	return csns, m.now
+	from = m.now
+	for v := range m.firsts {
+		from = min(from, v.at)
+	}
+	return csns, from
 }

@@ -276,14 +276,14 @@ func (m *Manager) Register(x core.Xid) error {
 		return &core.XidError{Op: "begin serializable", Xid: x, Status: s, Err: core.ErrRegistered}
 	}
 	m.registered++
-	m.serials[x] = &serial{xid: x, v: &view{m, m.now}, reads: map[any]uint64{}}
+	m.serials[x] = &serial{xid: x, v: &view{m: m, at: m.now}, reads: map[any]uint64{}}
 	return nil
 }
 
 // Capture is the second half of BeginSerializable: it takes the snapshot of the
 // registered x.
 func (m *Manager) Capture(x core.Xid) core.Snapshot {
-	s := m.Snapshot(x)
+	s := m.capture(x)
 	t := m.serials[x]
 	t.v, _ = m.own(s)
 	m.guard(s)

@@ -34,7 +34,7 @@ type Manager struct {
 	deferred []prune  // prunes that wait for older guards
 
 	collapses bool   // see LetCollapse
-	collapsed uint64 // what was collapsible when there was a guard less
+	collapsed uint64 // what was collapsible when one snapshot less was protected
 
 	rule       rule // by which commits are refused
 	serials    map[core.Xid]*serial
@@ -49,6 +49,7 @@ type tx struct {
 	began, ended uint64
 	aborted      bool
 	committed    uint64 // when it committed, or was forgotten after an abort
+	first        *view  // of its first Snapshot, or nil
 }
 
 // A gap is a range of xids, both ends included, that was observed as committed.
@@ -297,6 +298,8 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 	case s == core.Unallocated:
 		m.observed = append(m.observed, gap{m.next, x, m.tick()})
 		m.next = x + 1
+	case s == core.Reserved: // the caller discards the reserved xids below x, with GiveUp
+		m.observed = append(m.observed, gap{x, x, m.tick()})
 	case s != core.Committed:
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
 	}

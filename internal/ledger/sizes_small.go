@@ -8,6 +8,6 @@ const (
 	CopyWindow, SlabCopies, CompareBlock                                 = 2, 2, 2
 	ShardWindow, CollectTries, MostGuardShards                           = 2, 2, 2
 	SlabViews, Borrows, SnapshotHints                                    = 2, 2, 1
-	IdleSessions                                                         = 1
+	IdleSessions, TrimEvery                                              = 1, 4
 	NearbySlots, ShardXids, PageXids, EvictionSteps, MinWalk             = 2, 1, 3, 4, 2
 )

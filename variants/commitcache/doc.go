@@ -36,8 +36,8 @@
 // The contract of package core forces these differences from the original
 // (docs/designs.md has the benchmark):
 //
-//   - A guard also protects younger unregistered snapshots. So one old-commit map keeps
-//     every evicted commit that is newer than the oldest guard, at about eight bytes each.
+//   - A registered snapshot also protects younger ones. So one old-commit map keeps
+//     every evicted commit that is newer than the oldest, at about eight bytes each.
 //     RocksDB keeps, for each snapshot, only the commits that overlap it.
 //   - After an eviction, a lookup through an unregistered snapshot may answer
 //     [xidlab/core.ErrTooOld]. RocksDB fails the whole read instead.

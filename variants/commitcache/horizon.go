@@ -46,12 +46,12 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 	from = max(from, g.minUncommitted)
 	allocated := min(limit, g.bound)
 	for end := min(allocated, from+m.longWalk()); from < end; from++ {
-		if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
+		if m.finishedBy(from, g.At()) == no && !m.book.HasAborted(from) {
 			return from
 		}
 	}
 	for _, x := range m.finishedAfter(g.At(), from, allocated) {
-		if m.book.Outcome(x) == core.Committed {
+		if !m.book.HasAborted(x) {
 			return x
 		}
 	}
@@ -67,7 +67,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	m.lockBoth()
 	defer m.unlockBoth()
 	candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
-	if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
+	if at < m.lost.Read().maxCSN || m.book.TooOld(s, candidate) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	m.old.setFloor(min(at, m.old.state.Read().floor), m.lost.Write()) // I4

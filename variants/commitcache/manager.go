@@ -67,7 +67,7 @@ func New() *Manager { return With(Options{}) }
 func With(o Options) *Manager {
 	m := &Manager{cache: newCache(cmp.Or(o.Entries, 1<<16))}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.prepared.below}, o.Serializable)
-	m.book.Init(&m.commitQueue, m.status)
+	m.book.Init(&m.commitQueue, m.status, m.oldestOwned)
 	m.step = uint64(len(m.cache) / ledger.EvictionSteps)
 	m.nextXid.Store(1)
 	m.oldestAborted.Store(uint64(noXid))

@@ -21,7 +21,7 @@ func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
 func (m *Manager) OldestCSN() uint64 {
 	m.dbMutex.Lock() // Retain captures and registers its snapshot under this lock
 	defer m.dbMutex.Unlock()
-	return min(m.published.Load(), m.snapshots.Read().guards.Since())
+	return min(m.published.Load(), m.snapshots.Read().guards.Since(), m.book.OwnedSince())
 }
 
 // Lists implements [core.GuardLister].
@@ -34,5 +34,5 @@ func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
 	for _, g := range m.snapshots.Read().guards.All() {
 		csns = append(csns, g.At)
 	}
-	return csns, m.published.Load()
+	return csns, min(m.published.Load(), m.book.OwnedSince())
 }

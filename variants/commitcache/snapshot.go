@@ -10,6 +10,7 @@ import (
 type snapshotList struct {
 	guards ledger.Guards[*guard]
 	spare  []*guard
+	owners ledger.Owners[guard]
 }
 
 // A guard is a reusable entry of the snapshot list.
@@ -24,10 +25,20 @@ type guard struct {
 // Collapses implements [core.Collapser]: eviction discards CSNs that no guard needs.
 func (m *Manager) Collapses() bool { return true }
 
-// Snapshot implements [core.Manager] in O(1). It models a read that names no snapshot, for
-// which RocksDB takes no lock and checks afterwards that no eviction has passed the read.
+// Snapshot implements [core.Manager] in O(1). Without an owner, it models a read that names no snapshot, for
+// which RocksDB takes no lock and checks afterwards that no eviction has passed the read. With an owner,
+// it models Transaction::SetSnapshot, which registers the snapshot until the transaction ends.
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	minUncommitted := m.prepared.oldest(m.PeekNext())
+	if self != core.None {
+		at := m.lockAndCapture(&s, self, minUncommitted)
+		if _, owner, _, _, _ := s.Parts(); owner != core.None {
+			first := guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: minUncommitted, bound: s.Bound()}
+			m.snapshots.Write().owners.Add(owner, at, first, m.isActive)
+		}
+		m.dbMutex.Unlock()
+		return s
+	}
 	if _, ok := m.capture(&s, self, minUncommitted); !ok {
 		m.commitQueue.Lock()
 		m.capture(&s, self, minUncommitted)
@@ -40,17 +51,34 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 // registered snapshots.
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	minUncommitted := m.prepared.oldest(m.PeekNext())
-	m.dbMutex.Lock()
-	at, ok := m.capture(&g.Snapshot, self, minUncommitted)
-	if !ok {
-		m.dbMutex.Unlock()
-		m.lockBoth()
-		at, _ = m.capture(&g.Snapshot, self, minUncommitted)
-		m.commitQueue.Unlock()
-	}
+	at := m.lockAndCapture(&g.Snapshot, self, minUncommitted)
 	m.register(&g, minUncommitted, at)
 	m.dbMutex.Unlock()
 	return g
+}
+
+// lockAndCapture is capture for a snapshot that the caller registers. It returns with dbMutex held.
+func (m *Manager) lockAndCapture(s *core.Snapshot, self, minUncommitted core.Xid) uint64 {
+	m.dbMutex.Lock()
+	at, ok := m.capture(s, self, minUncommitted)
+	if !ok {
+		m.dbMutex.Unlock()
+		m.lockBoth()
+		at, _ = m.capture(s, self, minUncommitted)
+		m.commitQueue.Unlock()
+	}
+	return at
+}
+
+// isActive reports whether the allocated x has no published CSN.
+func (m *Manager) isActive(x core.Xid) bool { return m.finishedBy(x, m.published.Load()) == no }
+
+// oldestOwned returns the oldest result of Snapshot whose owner is active, or nil. It needs dbMutex.
+func (m *Manager) oldestOwned() contract.Reader {
+	if o := m.snapshots.Write().owners.Oldest(m.isActive); o != nil {
+		return &o.State
+	}
+	return nil
 }
 
 // capture takes a snapshot and returns its CSN. The caller has read minUncommitted before, so

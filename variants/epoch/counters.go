@@ -29,7 +29,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "outcomes-held", Gauge: true, Value: usage.Bitmaps, Meaning: "segments that are reduced to a bitmap of their aborts, at one bit per xid"},
 		{Name: "spares", Gauge: true, Value: usage.Spares, Meaning: "arrays that wait to be reused"},
 		{Name: "gaps", Gauge: true, Value: usage.Gaps, Meaning: "ranges of xids that ObserveCommitted has skipped; each lookup of an active xid searches them"},
-		{Name: "guard-slots", Gauge: true, Value: uint64(m.guards.Len()), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
+		{Name: "guard-slots", Gauge: true, Value: uint64(m.guards.Len() + m.guards.Owners().Len()), Meaning: "slots for guards and for the snapshots of transactions: each table doubles when it is crowded, and shrinks when less than an eighth is held"},
 		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids allocated above the last result of OldestActive"},
 		{Name: "horizon-lag", Gauge: true, Value: lag(core.Xid(m.horizon.Load())), Meaning: "xids allocated above the last computed horizon, or all xids if none was computed"},
 		{Name: "settled-lag", Gauge: true, Value: lag(d.Settled()), Meaning: "xids above the point below which all have committed; only these can need a lookup in the log"},

@@ -107,8 +107,8 @@ func TestCounters(t *testing.T) {
 			if err := m.ObserveCommitted(1000); err != nil {
 				t.Error(err)
 			}
-			finish(m, x, m.Begin()) // from the first block
-		}, map[string]uint64{"blocks": 1, "gaps": 1, "ticks": 0, "segments-made": 1, "segments-held": 1, "oldest-active-lag": 1000, "horizon-lag": 1000, "settled-lag": 1000, "guard-slots": places}},
+			finish(m, x)
+		}, map[string]uint64{"blocks": 1, "seals": 2, "gaps": 1, "ticks": 0, "segments-made": 1, "segments-held": 1, "oldest-active-lag": 1000, "horizon-lag": 1000, "settled-lag": 1000, "guard-slots": places}},
 		{"guards, and a prune that waits", ordered, func(m *Manager) {
 			x := m.Begin()
 			s := m.Snapshot(core.None)

@@ -1,9 +1,12 @@
 package epoch
 
-import "xidlab/core"
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/status"
+)
 
-// ObserveCommitted records during recovery that x has committed, along with every unallocated xid below x. It locks the
-// maintenance mutex, and runs in O(1) however many xids it skips.
+// ObserveCommitted records during recovery that x has committed, along with every unallocated xid below x. It seals
+// the reserved ones. It locks the maintenance mutex, and runs in O(1) amortized however many xids it skips.
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	m.maintenance.Lock()
 	defer m.maintenance.Unlock()
@@ -17,8 +20,23 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 			m.log.Compact(&m.guards)
 			*left = m.log.Current().Gaps()
 		}
-	} else if s := m.Status(x); s != core.Committed {
+	} else if s := m.commitReserved(x); s != core.Committed {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
 	}
+	if sealed := m.sealed.Write(); *sealed <= x && !m.Ordered() {
+		m.log.SealBelow(max(*sealed, m.scanned()), x)
+		*sealed = x + 1
+	}
 	return nil
+}
+
+// commitReserved commits the allocated x if no Begin has taken it, and returns its status.
+func (m *Manager) commitReserved(x core.Xid) core.Status {
+	for {
+		if s := m.Status(x); s != core.Reserved {
+			return s
+		}
+		m.log.Extend(x) // I4: the Begin that has reserved x may not have added its segment yet
+		m.take(x, status.Committed)
+	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // Retain takes a snapshot and registers it, so that no horizon passes it until it is released. It
-// costs two more CASes than Snapshot, on a cache line that is usually the caller's own, and allocates
+// costs two more CASes than Snapshot(None), on a cache line that is usually the caller's own, and allocates
 // only when the table of guards grows. It retries if a vacuum has run meanwhile.
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	// I7: claim a slot before the capture. Otherwise a vacuum could pass the snapshot in between.
@@ -33,9 +33,10 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 }
 
 // RetainSnapshot registers an existing snapshot. It returns [core.ErrTooOld] if a horizon, a
-// compaction or a prune has passed the snapshot. It takes the maintenance mutex.
+// compaction or a prune has passed the snapshot. No prune does so while its owner protects it.
+// It takes the maintenance mutex.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
-	view, _, _, _, csn := snap.Parts()
+	view, owner, _, _, csn := snap.Parts()
 	if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
 		return core.Guard{}, core.ErrForeign
 	}
@@ -44,7 +45,9 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	// Announce the guard first. A vacuum that misses it then makes one of the checks fail, or else
 	// looks for it again before it publishes its result (I8, I14).
 	grant := m.guards.Request(csn)
-	if m.passed.Load() > csn || !m.touchDirectory(grant, csn) {
+	// An older owner that still has its slot has kept the rules of all later prunes, and from now on the grant does.
+	protected := m.Status(owner) == core.Active && m.guards.OldestOwned(0) <= csn
+	if m.passed.Load() > csn || !m.touchDirectory(grant, csn, protected) {
 		grant.Refuse()
 		m.tally.Add(counter.TooOld, 1)
 		return core.Guard{}, core.ErrTooOld
@@ -53,11 +56,11 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 }
 
 // touchDirectory installs a copy of the directory that records the new guard. It fails if a compaction (I14) or a
-// prune (I19) has passed csn.
-func (m *Manager) touchDirectory(grant guards.Grant, csn uint64) bool {
+// prune (I19) has passed csn. If the snapshot is protected, no prune has.
+func (m *Manager) touchDirectory(grant guards.Grant, csn uint64, protected bool) bool {
 	for {
 		d := m.afterDeferredPrune()
-		if d.Dropped() > csn || m.log.PrunedSince(csn) {
+		if d.Dropped() > csn || !protected && m.log.PrunedSince(csn) {
 			return false
 		}
 		next := *d.Prunes()

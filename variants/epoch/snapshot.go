@@ -7,17 +7,17 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// Snapshot returns a snapshot for the transaction self, or for a plain reader if self is None. It allocates nothing,
+// Snapshot returns a snapshot that is protected until self finishes. Snapshot(None) is unprotected, allocates nothing,
 // and usually only reads shared memory. It retries if xids were allocated or the commit log was reorganized meanwhile.
+// A transaction's first snapshot also takes a slot, usually with one CAS and one store on the caller's own cache line.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	// This is a copy of snapshotParts. Calling that instead makes BenchmarkOps/snapshot take 1.09 times as long.
-	fast := self == core.None
-	if !fast {
-		s := m.log.Cached(self)
-		fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
+	if self != core.None {
+		m.ownedSnapshot(&snap, self)
+		return snap
 	}
+	// This is a copy of snapshotParts. Calling that instead makes BenchmarkOps/snapshot take 1.09 times as long.
 	d, next := m.log.Current(), m.xids.Load()
-	if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+	if xmax := max(next.Xid(), 1); xmax < m.log.Low.Due() && !d.GapPending() {
 		low := m.log.Low.Load() // I16: load the low mark before reading the clock
 		csn := m.clock.Capture()
 		if m.log.Current() == d && m.xids.Load() == next { // I5: the directory and the allocator were unchanged during the capture
@@ -31,7 +31,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	return snap
 }
 
-// snapshotParts takes a snapshot for Retain. It returns the fields separately, so that they stay in registers.
+// snapshotParts takes a snapshot that the caller protects. It returns the fields separately, so that they stay in registers.
 func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, low, xmax core.Xid, csn uint64) {
 	fast := self == core.None
 	if !fast {

@@ -15,28 +15,37 @@ import (
 // only when the array is resized and so adds no shared write to a transaction.
 type array struct {
 	xids  []atomic.Uint64
-	hints []int32 // by xid modulo the length: a likely index in xids
+	xmins []atomic.Pointer[contract.Copy] // the first result of Snapshot of each transaction, or nil (I5)
+	hints []int32                         // by xid modulo the length: a likely index in xids
 }
 
 const free = uint64(core.None)
 
 func (a *array) hint(x core.Xid) *int32 { return &a.hints[int(x)&(len(a.hints)-1)] }
 
-// find returns the slot of x, or nil.
-func (a *array) find(x core.Xid) *atomic.Uint64 {
+// find returns the slot of x, or -1.
+func (a *array) find(x core.Xid) int {
 	if x == core.None {
-		return nil
+		return -1
 	}
 	xids := a.xids
-	if slot := &xids[*a.hint(x)]; slot.Load() == uint64(x) {
-		return slot
+	if i := int(*a.hint(x)); xids[i].Load() == uint64(x) {
+		return i
 	}
 	for i := len(xids) - 1; i >= 0; i-- {
 		if xids[i].Load() == uint64(x) {
-			return &xids[i]
+			return i
 		}
 	}
-	return nil
+	return -1
+}
+
+// vacate frees a slot. It needs procArrayLock exclusively.
+func (a *array) vacate(slot int) {
+	if a.xmins[slot].Load() != nil {
+		a.xmins[slot].Store(nil)
+	}
+	a.xids[slot].Store(free)
 }
 
 // collect writes the xids below xmax to xip, which is as long as the array, and counts them.
@@ -78,11 +87,12 @@ func (a *array) extend(x core.Xid) *atomic.Uint64 {
 // compact leaves the occupied slots, of which there are at most running, and one free slot.
 func (a *array) compact(running int) {
 	size := contract.PowerOfTwo(max(running+running/2, ledger.FirstRoom))
-	old, n := a.xids, 0
-	a.xids, a.hints = make([]atomic.Uint64, size), make([]int32, size)
+	old, xmins, n := a.xids, a.xmins, 0
+	a.xids, a.xmins, a.hints = make([]atomic.Uint64, size), make([]atomic.Pointer[contract.Copy], size), make([]int32, size)
 	for i := range old {
 		if x := old[i].Load(); x != free {
 			a.xids[n].Store(x)
+			a.xmins[n].Store(xmins[i].Load())
 			*a.hint(core.Xid(x)) = int32(n)
 			n++
 		}

@@ -16,7 +16,7 @@
 //   - I4: a nonempty clearGroup has exactly one leader, the thread that will take its
 //     members off the list.
 //   - I5: Retain sets its backend's xmin to protect the guard before it releases
-//     procArrayLock.
+//     procArrayLock. Snapshot does the same with the xmin of its owner, which a finish clears.
 //   - I6: a session that has a guard is in the list of sessions, which changes only under the
 //     exclusive lock.
 //   - I7: while a prune waits, the Release of the oldest guard takes the exclusive lock. If that
@@ -48,7 +48,7 @@
 // Simplifications:
 //
 //   - Xids take eight bytes instead of four, and do not wrap around.
-//   - Only Retain publishes an xmin. RetainSnapshot takes the lock exclusively.
+//   - Snapshot(None) publishes no xmin. RetainSnapshot takes the lock exclusively.
 //   - A subtransaction has a slot of its own.
 //   - pg_xact is one page, without group update. There is no WAL and no lock manager.
 //   - Locks are Go's. Members of a group clear sleep on a mutex instead of a semaphore.

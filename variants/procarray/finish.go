@@ -25,10 +25,11 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	slot.Store(free)
+	a := m.array.Read()
+	a.vacate(slot)
 	xmax := max(*m.xmax.Read(), f.Xid+1)
 	for _, x := range f.Subs {
-		m.array.Read().find(x).Store(free)
+		a.vacate(a.find(x))
 		xmax = max(xmax, x+1)
 	}
 	*m.xmax.Write() = xmax // I2

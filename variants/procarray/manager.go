@@ -58,7 +58,7 @@ func New() *Manager { return With(Options{}) }
 func With(o Options) *Manager {
 	m := &Manager{idleSlots: cmp.Or(o.IdleSlots, 16)}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
-	m.book.Init(&m.procArrayLock, m.status)
+	m.book.Init(&m.procArrayLock, m.status, m.oldestOwned)
 	m.connections.Init(o.Connections)
 	m.array.Write().compact(0)
 	m.nextXid.Store(1)
@@ -122,14 +122,14 @@ func (m *Manager) status(x core.Xid) core.Status {
 }
 
 // locate returns the status of x and, if it is active, its slot. It needs procArrayLock.
-func (m *Manager) locate(x core.Xid) (*atomic.Uint64, core.Status) {
+func (m *Manager) locate(x core.Xid) (int, core.Status) {
 	if x >= *m.xmax.Read() && x >= m.PeekNext() {
-		return nil, core.Unallocated
+		return -1, core.Unallocated
 	}
-	if slot := m.array.Read().find(x); slot != nil {
+	if slot := m.array.Read().find(x); slot >= 0 {
 		return slot, core.Active
 	}
-	return nil, m.book.Outcome(x)
+	return -1, m.book.Outcome(x)
 }
 
 // OldestActive implements [core.Manager] by a scan of the array.

@@ -39,7 +39,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (g core.Guard, err error) {
 	defer c.Unlock()
 	m.procArrayLock.Lock()
 	defer m.procArrayLock.Unlock()
-	if m.book.TooOld(data) {
+	if m.book.TooOld(s, data) {
 		return g, core.ErrTooOld
 	}
 	g.Snapshot = s

@@ -38,15 +38,32 @@ func (b *backend) dropSnapshot() {
 }
 
 // Snapshot implements [core.Manager]. It scans the array unless nothing has finished
-// since the connection's previous snapshot.
+// since the connection's previous snapshot. A transaction's first one becomes its xmin.
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	c := m.connections.Acquire()
 	m.procArrayLock.RLock()
 	data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
+	data.Fill(&s, self, next)
+	if _, owner, _, _, _ := s.Parts(); owner != core.None {
+		a := m.array.Read()
+		if xmin := &a.xmins[a.find(owner)]; xmin.Load() == nil {
+			xmin.Store(data) // I5; a concurrent call stores a copy of the same instant
+		}
+	}
 	m.procArrayLock.RUnlock()
 	c.Unlock()
-	data.Fill(&s, self, next)
 	return s
+}
+
+// oldestOwned returns the oldest xmin of a transaction, or nil. It needs procArrayLock.
+func (m *Manager) oldestOwned() (oldest contract.Reader) {
+	a, at := m.array.Read(), contract.NoGuard
+	for i := range a.xids {
+		if xmin := a.xmins[i].Load(); xmin != nil && xmin.At() < at {
+			oldest, at = xmin, xmin.At()
+		}
+	}
+	return oldest
 }
 
 // snapshotData needs procArrayLock.

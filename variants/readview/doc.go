@@ -13,7 +13,7 @@
 //     by instant.
 //   - I3: a view that lists no xid is current until nextID advances or a prune runs.
 //   - I4: a view from Retain is open before any transaction that is invisible to it
-//     commits.
+//     commits. A transaction's first Snapshot is among the owners by then.
 //   - I5: a purge or prune claims a session's closed view before it passes it, and a claimed view
 //     cannot be reopened.
 //   - I6: while a prune waits, the Release of the oldest open view takes the mutex. If that view
@@ -45,7 +45,8 @@
 //   - Commit and Rollback count as updates, AllocateCommitted as insert-only.
 //   - A writer closes its view as a reader does, by clearing a flag. The view moves
 //     in the list at its next use instead of at commit. Snapshot never opens its
-//     view, so the end of a statement does not take the mutex.
+//     view. A transaction's first one stays registered until the transaction finishes, as at
+//     REPEATABLE READ, so the end of a statement does not take the mutex.
 //   - A purge takes the outdated closed views that it passes off the list. After a burst, the
 //     vector and the shards shrink, and idle connections drop their copies. A session drops
 //     its copies when its view leaves the list.

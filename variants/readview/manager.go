@@ -34,11 +34,12 @@ type Manager struct {
 	committers         sync.Cell[[]uint64] // their numbers, ascending
 	minNo              atomic.Uint64       // the first of them, or nextNo
 
-	_     contract.Pad
-	mutex sync.Mutex
-	ids   sync.Cell[[]core.Xid]           // rw_trx_ids
-	views sync.Cell[ledger.Guards[*view]] // I2
-	book  contract.Book
+	_      contract.Pad
+	mutex  sync.Mutex
+	ids    sync.Cell[[]core.Xid]                    // rw_trx_ids
+	views  sync.Cell[ledger.Guards[*view]]          // I2
+	owners sync.Cell[ledger.Owners[*contract.Copy]] // I4
+	book   contract.Book
 }
 
 type frontend = contract.Frontend
@@ -57,7 +58,7 @@ func New() *Manager { return With(Options{}) }
 func With(o Options) *Manager {
 	m := &Manager{shards: make([]shard, contract.PowerOfTwo(cmp.Or(o.Shards, 256)))}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
-	m.book.Init(&m.mutex, m.status)
+	m.book.Init(&m.mutex, m.status, m.oldestOwned)
 	m.connections.Init(o.Connections)
 	for i := range m.shards {
 		*m.shards[i].active.Write() = m.shards[i].inline[:0]
@@ -116,6 +117,7 @@ func (m *Manager) erase(f *contract.Finish) (uint64, error) {
 		i, _ = m.locate(sub)
 		remove(ids, i)
 	}
+	m.owners.Write().Trim(len(*ids), m.isActive)
 	if ledger.Oversized(len(*ids), cap(*ids)) {
 		m.shrink()
 	}
@@ -165,6 +167,11 @@ func (m *Manager) Status(x core.Xid) core.Status {
 func (m *Manager) status(x core.Xid) core.Status {
 	_, status := m.locate(x)
 	return status
+}
+
+func (m *Manager) isActive(x core.Xid) bool {
+	_, found := ledger.Find(*m.ids.Read(), x)
+	return found
 }
 
 // locate returns the status of x and, if it is active, its index in ids. It needs mutex.

@@ -37,6 +37,14 @@ func (m *Manager) oldestReader() contract.Reader {
 	return nil
 }
 
+// oldestOwned returns the ids of the oldest result of Snapshot whose owner is active, or nil. It needs mutex.
+func (m *Manager) oldestOwned() contract.Reader {
+	if o := m.owners.Write().Oldest(m.isActive); o != nil {
+		return o.State
+	}
+	return nil
+}
+
 // retire takes v off the list and reports true, unless v is open or can be reopened. It needs mutex.
 func (m *Manager) retire(v *view) bool {
 	if v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext() {

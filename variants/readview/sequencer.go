@@ -17,10 +17,11 @@ func (*Manager) CommitCSN(s core.Session, x core.Xid) uint64 {
 func (m *Manager) OldestCSN() uint64 {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
+	owned := m.book.OwnedSince()
 	if oldest := m.oldestReader(); oldest != nil {
-		return oldest.At()
+		return min(oldest.At(), owned)
 	}
-	return m.book.Now()
+	return min(m.book.Now(), owned)
 }
 
 // Lists implements [core.GuardLister].
@@ -35,5 +36,5 @@ func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
 			csns = append(csns, e.At)
 		}
 	}
-	return csns, m.book.Now()
+	return csns, min(m.book.Now(), m.book.OwnedSince())
 }

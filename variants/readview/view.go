@@ -38,13 +38,16 @@ func newView(m *Manager, c *connection) *view {
 }
 
 // Snapshot implements [core.Manager]. It prepares a read view but does not mark it as
-// open, so the snapshot does not hold the horizon back.
+// open. A transaction's first snapshot holds the horizon back through the owners instead.
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	c := m.connections.Acquire()
 	v := m.closedView(c)
 	if !m.reusable(v, self) || v.ids.Xmax() != m.PeekNext() { // I3
 		m.mutex.Lock()
 		m.prepare(v, &c.State.Write().copier)
+		if self != core.None && m.isActive(self) {
+			m.owners.Write().Add(self, v.ids.At(), v.ids, m.isActive) // I4
+		}
 		m.mutex.Unlock()
 	}
 	v.ids.Fill(&s, self, v.ids.Xmax())
@@ -80,7 +83,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	v, g := m.closedView(c), core.Guard{Snapshot: s}
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	if m.book.TooOld(ids) {
+	if m.book.TooOld(s, ids) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	v.place(ids)

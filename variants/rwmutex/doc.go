@@ -15,9 +15,9 @@
 //   - I4: the smallest active Xid never decreases while a transaction is active, and is never
 //     below a horizon already returned. The same holds for every other input of the horizon,
 //     except a new pin.
-//   - I5: an Xid that aborted after a live guard was captured stays in aborts, unpruned, until
-//     that guard is released.
-//   - I6: an Xid that was pruned after a live guard was captured is still in aborts, marked
+//   - I5: an Xid that aborted after a protected snapshot stays in aborts while that is protected.
+//     Such a snapshot is a live guard, or that of an active transaction.
+//   - I6: an Xid that was pruned after a protected snapshot is still in aborts, marked
 //     with the instant of the prune.
 //
 // AllocateCommitted uses no pool of xids. A pool makes it a little faster (BenchmarkPool), but a snapshot

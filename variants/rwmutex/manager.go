@@ -16,8 +16,9 @@ import (
 // active Xids and the aborted Xids. An Xid below the bound that is in neither
 // set has committed, so commits and gaps between replayed Xids take no memory.
 //
-// Begin, commit, abort and the horizon operations take the write lock; Snapshot
-// and Status take the read lock. Every operation takes effect while it holds
+// Begin, commit, abort and the horizon operations take the write lock. So does a
+// Snapshot with an owner, which registers itself. Snapshot(None) and Status take
+// the read lock. Every operation takes effect while it holds
 // the lock, which makes it linearizable. The cost is that commits and snapshots
 // wait for each other, and that all threads stall if the lock holder is
 // descheduled.
@@ -51,6 +52,7 @@ type state struct {
 	active ledger.Ascending
 	guards ledger.Guards[walk]
 	spares ledger.Spares[walk]
+	owners ledger.Owners[walk]
 	aborts ledger.Aborts
 	pins   ledger.Pins
 
@@ -136,6 +138,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		return core.FinishError("commit", x, s.status(x))
 	}
 	m.dropBigCopy(s)
+	s.trimOwners()
 	s.now++
 	s.check(x)
 	return nil
@@ -158,6 +161,7 @@ func (m *Manager) rollback(x core.Xid) error {
 		return core.FinishError("rollback", x, s.status(x))
 	}
 	m.dropBigCopy(s)
+	s.trimOwners()
 	s.check(x)
 	s.now++
 	s.aborts.Add(x, s.pruned)
@@ -203,6 +207,7 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 		}
 		return refusal
 	}
+	s.trimOwners()
 	s.now++
 	return nil
 }

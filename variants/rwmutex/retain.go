@@ -53,16 +53,15 @@ func (w *walk) floor(s *state, from, limit core.Xid) core.Xid {
 // passes reports whether x, which has finished, had aborted.
 func (s *state) passes(x core.Xid) bool {
 	ok := s.aborts.Has(x)
-	if invariants.Enabled && (s.active.Has(x) || ok && !s.aborts.Aborted(x)) {
-		panic("rwmutex: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
+	if invariants.Enabled && s.active.Has(x) {
+		panic("rwmutex: the xid at which a snapshot holds the horizon is active")
 	}
 	return ok
 }
 
-// guarding returns the guard, not registered yet, of a snapshot that m took, or
-// nil. It needs the lock for writing.
-func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
-	v, _, low, high, at := snap.Parts()
+// walkOf returns what snap hides. The walk has no manager unless one of this package took snap.
+func walkOf(snap *core.Snapshot) walk {
+	v, _, low, high, _ := snap.Parts()
 	w := walk{rest: low}
 	switch v := v.(type) {
 	case *view:
@@ -72,6 +71,14 @@ func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
 	case *idle:
 		w.m, w.rest = (*Manager)(v), high
 	}
+	return w
+}
+
+// guarding returns the guard, not registered yet, of a snapshot that m took, or
+// nil. It needs the lock for writing.
+func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
+	_, _, _, _, at := snap.Parts()
+	w := walkOf(&snap)
 	if w.m != m {
 		return nil
 	}
@@ -94,16 +101,17 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 }
 
 // RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
-// horizon has passed s, or an xid was pruned since s was taken. It costs O(log
-// guards). Unless a guard at least as old as s is live, it also scans the aborted
-// Xids that are invisible to s, consecutive ones 64 at a time.
+// horizon has passed s, or an xid was pruned since s was taken and no active owner
+// protects s. It costs O(log guards). Unless a guard at least as old as s is live, it also
+// scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s, g := m.state.Write(), m.guarding(snap)
-	switch {
+	switch _, owner, _, _, _ := snap.Parts(); {
 	case g == nil:
 		return core.Guard{}, core.ErrForeign
+	case s.active.Has(owner) && s.owners.Since(s.active.Has) <= g.At: // nothing has passed it (I5, I6)
 	case s.forgot > g.At || s.passed(g):
 		return core.Guard{}, core.ErrTooOld
 	}
@@ -146,9 +154,15 @@ func (g *guard) release(token uint64) bool {
 	if ready := s.deferred.Take(since); len(ready) > 0 {
 		s.forget(ready)
 	}
-	s.aborts.Drop(since)
+	if s.aborts.Stale() {
+		s.aborts.Drop(s.protectedSince())
+	}
 	return true
 }
+
+// protectedSince returns the instant of the oldest guard or snapshot of an active transaction, or one after everything.
+// It needs the lock for writing.
+func (s *state) protectedSince() uint64 { return min(s.guards.Since(), s.owners.Since(s.active.Has)) }
 
 // OldestRequired implements [core.Retainer]. It returns the exact horizon, in O(1)
 // amortised (see [guard]). It takes the write lock to record the result.
@@ -169,7 +183,9 @@ func (s *state) answer() core.Xid {
 	if x, ok := s.pins.Oldest(); ok {
 		h = min(h, x)
 	}
-	if g := s.guards.Oldest(); g != nil {
+	if o := s.owners.Oldest(s.active.Has); o != nil && o.At < s.guards.Since() {
+		h = o.State.floor(s, s.answered, h)
+	} else if g := s.guards.Oldest(); g != nil {
 		h = g.State.floor(s, s.answered, h)
 	}
 	s.answered = max(s.answered, h)
@@ -195,7 +211,9 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 // forget needs the lock for writing.
 func (s *state) forget(prunes []ledger.Prune) int {
 	s.now++
-	n := s.aborts.Forget(prunes, s.now, &s.pins, s.guards.Oldest() != nil)
+	since := s.protectedSince()
+	s.aborts.Drop(since) // what was kept for a transaction that has finished
+	n := s.aborts.Forget(prunes, s.now, &s.pins, since < s.now)
 	if n > 0 {
 		s.forgot = s.now
 	}

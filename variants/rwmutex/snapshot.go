@@ -12,10 +12,27 @@ import (
 // reuses that copy. This is correct because every Xid at or above that copy's bound
 // must still be active (I3).
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	m.mu.RLock()
-	m.captureInto(&snap, m.state.Read(), self)
-	m.mu.RUnlock()
+	if self == core.None {
+		m.mu.RLock()
+		m.captureInto(&snap, m.state.Read(), self)
+		m.mu.RUnlock()
+		return snap
+	}
+	m.mu.Lock()
+	s := m.state.Write()
+	m.captureInto(&snap, s, self)
+	if _, owner, _, _, _ := snap.Parts(); owner != core.None {
+		s.owners.Add(owner, s.now, walkOf(&snap), s.active.Has)
+	}
+	m.mu.Unlock()
 	return snap
+}
+
+// trimOwners follows a finish, so that no entry keeps its copy of the active set for long. It needs the lock for writing.
+func (s *state) trimOwners() {
+	if s.owners.Len() > 0 {
+		s.owners.Trim(s.active.Len(), s.active.Has)
+	}
 }
 
 // capture needs mu for reading.

@@ -15,11 +15,12 @@
 //   - I5: a change of a shard's list drops the copy of that list, and then increments Manager.relisted.
 //   - I6: Manager.aborted is at most every aborted Xid that no prune has forgotten.
 //   - I7: the horizon lock comes first, then the guard shards, and then the shards, both in ascending order.
-//   - I8: no horizon or prune visits a guard shard between the snapshot of a new guard and its registration there.
+//   - I8: no horizon or prune visits a guard shard between a new protected snapshot and its registration there.
+//     A snapshot is protected while it is a guard, and a result of Snapshot while its owner is active.
 //   - I9: while a prune waits, one guard shard that has an older guard awaits it. The last older guard of that shard
 //     ends under all guard locks.
 //   - I10: a session's guard is among the live guards of a guard shard, or the session is listed in one.
-//   - I11: an Xid that aborted after a live guard's snapshot stays in aborts until that guard is released. One that was
+//   - I11: an Xid that aborted after a protected snapshot stays in aborts while that is protected. One that was
 //     pruned after the snapshot also stays, marked with the instant of the prune.
 //   - I12: only one session uses a cache at a time. It has taken the cache's lease from the pool, or is its holder.
 //

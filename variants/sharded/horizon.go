@@ -27,6 +27,17 @@ type hidden struct {
 
 func (h hidden) exists() bool { return h.rest != core.None }
 
+// covers reports whether h exists and is at least as old as other. What has not passed h has then not passed other.
+func (h hidden) covers(other hidden) bool { return h.exists() && h.at <= other.at }
+
+// older returns the older of two snapshots, either of which may not exist.
+func (h hidden) older(other hidden) hidden {
+	if other.exists() && !h.covers(other) {
+		return other
+	}
+	return h
+}
+
 // hiddenFrom returns the zero value for a snapshot that m did not take.
 func (m *Manager) hiddenFrom(s *core.Snapshot) hidden {
 	v, _, low, high, at := s.Parts()
@@ -54,12 +65,13 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
 	active := m.oldestUnfinished() // I8: before the guards
-	h := m.answer(active, m.scanGuards())
+	oldest, _ := m.scanGuards()
+	h := m.answer(active, oldest)
 	return h, h < m.bound()
 }
 
-// answer returns and records the horizon, given the oldest active Xid and the oldest guard. A later snapshot hides no
-// more than an earlier one, so no other guard matters. It needs horizon.
+// answer returns and records the horizon, given the oldest active Xid and the oldest protected snapshot. A later snapshot
+// hides no more than an earlier one, so no other matters. It needs horizon.
 func (m *Manager) answer(active core.Xid, oldest hidden) core.Xid {
 	x, c := active, m.claims.Write()
 	if p, ok := c.pins.Oldest(); ok {
@@ -75,9 +87,6 @@ func (m *Manager) answer(active core.Xid, oldest hidden) core.Xid {
 // passed reports whether a horizon that was returned is above a commit that h hides. Nothing below such a horizon is
 // active. It needs horizon.
 func (m *Manager) passed(h hidden) bool {
-	if oldest := m.scanGuards(); oldest.exists() && oldest.at <= h.at {
-		return false // it would have passed that live guard too
-	}
 	answered := m.claims.Read().answered
 	return m.floor(h, core.None, answered) < answered
 }
@@ -127,8 +136,8 @@ func (m *Manager) skipAborts(x core.Xid, at uint64) (next core.Xid, aborted bool
 	defer s.mu.Unlock()
 	aborts := &s.fates.Read().aborts
 	aborted = aborts.Has(x)
-	if invariants.Enabled && (m.status(s, x) == core.Active || aborted && !aborts.Aborted(x)) {
-		panic("sharded: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
+	if invariants.Enabled && m.status(s, x) == core.Active {
+		panic("sharded: the xid at which a snapshot holds the horizon is active")
 	}
 	return aborts.Skip(x), aborted
 }

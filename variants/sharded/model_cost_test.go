@@ -11,7 +11,8 @@ import (
 // This file has the checks of TestModel for mistakes that change no answer, but cost time or memory.
 
 // checkCost follows a call that may have run a prune. A new snapshot must need no lookup below the oldest Xid that is
-// active or aborted. Without a guard, no prune may wait, and no forgotten Xid may stay.
+// active or aborted. Without a guard, no prune may wait. A forgotten Xid may then stay only if the last prune has
+// found the snapshot of an active transaction.
 func (p *program) checkCost() error {
 	oldest, excluded := p.want.CheckpointExcluded()
 	if len(excluded) > 0 {
@@ -20,18 +21,30 @@ func (p *program) checkCost() error {
 	_, _, low, _, _ := p.got.Snapshot(core.None).Parts()
 	err := same("the lower bound of a snapshot", low, oldest)
 	for k := range p.got.guards {
-		r := p.got.guards[k].records.Read()
-		if r.live.Oldest() != nil || slices.ContainsFunc(r.sessions, func(s *session) bool { return s.guarded }) {
-			return err
-		}
+		p.kept = p.kept || p.got.oldestOwned(&p.got.guards[k]).exists()
+	}
+	if p.guarded() {
+		return err
 	}
 	c := p.got.claims.Read()
-	err = errors.Join(err, same("the number of waiting prunes", len(c.deferred)+len(c.drops), 0),
-		same("the number of recorded xids", p.counter("active")+p.counter("aborted"), len(excluded)))
+	err = errors.Join(err, same("the number of waiting prunes", len(c.deferred)+len(c.drops), 0))
+	if !p.kept {
+		err = errors.Join(err, same("the number of recorded xids", p.counter("active")+p.counter("aborted"), len(excluded)))
+	}
 	for k := range p.got.guards {
 		err = errors.Join(err, same("the awaited instant", p.got.guards[k].records.Read().awaited, 0))
 	}
 	return err
+}
+
+func (p *program) guarded() bool {
+	for k := range p.got.guards {
+		r := p.got.guards[k].records.Read()
+		if r.live.Oldest() != nil || slices.ContainsFunc(r.sessions, func(s *session) bool { return s.guarded }) {
+			return true
+		}
+	}
+	return false
 }
 
 // checkSeats requires that each listed session is open and knows its place (I10), and that no other session claims one.
@@ -73,7 +86,9 @@ func (p *program) end() error {
 	for _, x := range active {
 		err = errors.Join(err, p.got.Rollback(x), p.want.Rollback(x))
 	}
-	err = errors.Join(err, p.checkSeats(), p.checkCost(),
+	err = errors.Join(err, p.checkSeats(), p.checkCost())
+	p.kept = false
+	err = errors.Join(err,
 		same("the result of the last prune", p.got.PruneAborted(noXid), p.want.PruneAborted(noXid)), p.checkCost(),
 		same("a last xid", p.got.AllocateCommitted(), p.want.AllocateCommitted()))
 	horizon, _ := p.got.OldestRequired()

@@ -61,7 +61,8 @@ type program struct {
 	open      []core.Xid
 	aborted   []core.Xid // some are pruned
 	snapshots []pair[core.Snapshot]
-	pruned    int // so many snapshots were taken before a prune could last have run
+	pruned    int  // so many snapshots were taken before a prune could last have run
+	kept      bool // a transaction has had a snapshot at the last prune that ran at once, or since
 }
 
 func same[T comparable](what string, got, want T) error {
@@ -135,6 +136,7 @@ func (p *program) step() error {
 	case 8:
 		for range 1 + p.rng.IntN(3) { // the third is shared
 			p.snapshots = append(p.snapshots, pair[core.Snapshot]{p.got.Snapshot(x), p.want.Snapshot(x)})
+			p.kept = p.kept || p.want.Status(x) == core.Active
 		}
 	case 9, 10:
 		got, err := s.got.Retain()
@@ -151,7 +153,7 @@ func (p *program) step() error {
 		want, _ := p.want.OldestRequired()
 		return same("the horizon", got, want)
 	case 14:
-		p.pruned = len(p.snapshots)
+		p.pruned, p.kept = len(p.snapshots), p.kept && p.guarded()
 		err := same("the result of PruneAborted", p.got.PruneAborted(x), p.want.PruneAborted(x))
 		return errors.Join(err, p.checkCost())
 	default:

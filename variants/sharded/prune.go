@@ -13,6 +13,7 @@ import (
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.lockGuards()
 	defer m.unlockGuards()
+	protected := m.oldestProtected()
 	m.lock()
 	defer m.unlock()
 	p := ledger.Prune{Below: below, At: m.startChange()}
@@ -24,7 +25,8 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 		m.await()
 		return 0
 	}
-	return m.forget([]ledger.Prune{p}, p.At, false)
+	m.drop(protected)
+	return m.forget([]ledger.Prune{p}, p.At, protected.exists())
 }
 
 // startChange starts a change of every shard, and needs their locks. It returns an instant above those of all earlier
@@ -43,17 +45,31 @@ func (m *Manager) settle() {
 		since = oldest.At
 	}
 	if ready, due := c.deferred.Take(since), c.drops.Take(since); len(ready)+len(due) > 0 {
+		protected := m.oldestProtected()
 		m.lock()
 		if len(ready) > 0 {
-			m.forget(ready, m.startChange(), oldest != nil)
+			at := m.startChange()
+			if m.forget(ready, at, protected.exists()) > 0 && oldest != nil {
+				c.drops = append(c.drops, ledger.Prune{At: at})
+			}
 			m.advanceAll()
 		}
-		for k := range m.shards {
-			m.shards[k].fates.Write().aborts.Drop(since)
-		}
+		m.drop(protected)
 		m.unlock()
 	}
 	m.await()
+}
+
+// drop takes out the forgotten Xids that the oldest protected snapshot, if any, knows as committed (I11). Those that
+// it leaves for a transaction go with a later prune. It needs every shard's lock.
+func (m *Manager) drop(protected hidden) {
+	until := uint64(math.MaxUint64)
+	if protected.exists() {
+		until = protected.at
+	}
+	for k := range m.shards {
+		m.shards[k].fates.Write().aborts.Drop(until)
+	}
 }
 
 // await establishes I9. It needs lockGuards.
@@ -87,9 +103,6 @@ func (m *Manager) forget(prunes []ledger.Prune, at uint64, guarded bool) (n int)
 	if n > 0 {
 		c.forgot = at
 		m.aborted.Store(uint64(lowest)) // I6
-		if guarded {
-			c.drops = append(c.drops, ledger.Prune{At: at})
-		}
 	}
 	return n
 }

@@ -19,7 +19,7 @@ import (
 // its own lock. It runs the prunes that are ready, and chooses the next shard to wait for.
 type guardShard struct {
 	mu      sync.Mutex
-	used    atomic.Bool        // written under mu; while it is false, the shard has no guard and no session
+	used    atomic.Bool        // written under mu; while it is false, the shard has no guard, owner or session
 	records sync.Cell[records] // guarded by mu
 	_       [line]byte
 	slot    slot // needs no lock
@@ -28,6 +28,7 @@ type guardShard struct {
 type records struct {
 	live     ledger.Guards[record]
 	spares   ledger.Spares[record]
+	owners   ledger.Owners[hidden]
 	sessions []*session // those that may start and end a guard without the lock
 	awaited  uint64     // I9: a prune waits for the guards of smaller instants
 }
@@ -82,36 +83,41 @@ func (m *Manager) oldestGuard() (oldest *ledger.Guard[record]) {
 	return oldest
 }
 
-// scanGuards locks one guard shard at a time, and returns what the oldest guard that it finds hides.
-func (m *Manager) scanGuards() (oldest hidden) {
+// scanGuards locks one guard shard at a time, and returns what the oldest snapshot that it finds hides. It also returns
+// that of the oldest snapshot of an active transaction.
+func (m *Manager) scanGuards() (oldest, owned hidden) {
 	for k := range m.guards {
 		home := &m.guards[k]
 		if !home.used.Load() {
 			continue
 		}
 		m.visit(home)
-		if g := home.records.Read().live.Oldest(); g == nil {
+		r := home.records.Read()
+		if r.owners.Len() > 0 {
+			owned = owned.older(m.oldestOwned(home))
+		}
+		if g := r.live.Oldest(); g != nil {
+			oldest = oldest.older(g.State.hidden)
+		} else if r.owners.Len() == 0 {
 			home.used.Store(false)
-		} else if !oldest.exists() || g.At < oldest.at {
-			oldest = g.State.hidden
 		}
 		home.mu.Unlock()
 	}
-	return oldest
+	return oldest.older(owned), owned
 }
 
-// Retain implements [core.Retainer]. It costs a Snapshot and a lock that other processors rarely take.
+// Retain implements [core.Retainer]. It costs a snapshot and a lock that other processors rarely take.
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	home := m.enter()
-	g.Snapshot = m.Snapshot(self) // I8: under the lock
+	m.capture(&g.Snapshot, self) // I8: under the lock
 	m.register(home, m.hiddenFrom(&g.Snapshot)).set(&g)
 	home.mu.Unlock()
 	return g
 }
 
 // RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
-// horizon has passed s, or an xid was pruned since s was taken. It costs O(processors +
-// log guards). Unless a guard at least as old as s is live, it also
+// horizon has passed s, or an xid was pruned since s was taken and no active owner protects s.
+// It costs O(processors + log guards). Unless a snapshot at least as old as s is protected, it also
 // scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	h := m.hiddenFrom(&s)
@@ -120,7 +126,10 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	}
 	m.horizon.Lock() // until the guard is registered, so that no horizon or prune passes it in between
 	defer m.horizon.Unlock()
-	if m.claims.Read().forgot > h.at || m.passed(h) {
+	oldest, owned := m.scanGuards()
+	_, owner, _, _, _ := s.Parts()
+	pruned := m.claims.Read().forgot > h.at && !(owned.covers(h) && m.isActive(owner)) // I11
+	if pruned || !oldest.covers(h) && m.passed(h) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	g, home := core.Guard{Snapshot: s}, m.enter()

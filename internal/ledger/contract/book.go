@@ -25,6 +25,7 @@ type Book struct {
 	_       Pad // the rest is read-mostly
 	lock    Locker
 	status  func(core.Xid) core.Status
+	owned   func() Reader
 	awaited sync.Cell[uint64] // see Awaits
 	index   [1]ledger.Index
 	_       Pad
@@ -46,9 +47,10 @@ type Locker interface {
 	Unlock()
 }
 
-// Init binds b to a model. The book calls status with lock held.
-func (b *Book) Init(lock Locker, status func(core.Xid) core.Status) {
-	b.lock, b.status = lock, status
+// Init binds b to a model. The book calls status and owned with lock held. owned returns the oldest
+// result of Snapshot whose owner is active, or nil.
+func (b *Book) Init(lock Locker, status func(core.Xid) core.Status, owned func() Reader) {
+	b.lock, b.status, b.owned = lock, status, owned
 	b.state.Write().aborts = ledger.NewAborts(ledger.Class{}, &b.index[0])
 }
 
@@ -63,10 +65,13 @@ func (b *Book) Outcome(x core.Xid) core.Status {
 	return core.Committed
 }
 
-// FirstCommitted returns the smallest committed xid in [from, limit), or limit. No xid below
+// HasAborted reports whether x has rolled back. That stays true after a prune, while an older snapshot is protected.
+func (b *Book) HasAborted(x core.Xid) bool { return b.state.Read().aborts.Has(x) }
+
+// FirstCommitted returns the smallest xid in [from, limit) that has not aborted, or limit. No xid below
 // limit is active.
 func (b *Book) FirstCommitted(from, limit core.Xid) core.Xid {
-	for from < limit && b.Outcome(from) == core.Aborted {
+	for from < limit && b.HasAborted(from) {
 		from = b.state.Read().aborts.Skip(from)
 	}
 	return min(from, limit)
@@ -120,8 +125,11 @@ func (b *Book) Horizon(oldestActive core.Xid, oldest Reader) core.Xid {
 		limit = min(limit, x)
 	}
 	h, last := limit, b.answered.Load()
+	if owned := b.owned(); owned != nil && (oldest == nil || owned.At() < oldest.At()) {
+		oldest = owned
+	}
 	if oldest != nil {
-		h = oldest.FirstHidden(core.Xid(last), h) // no horizon has passed a live guard
+		h = oldest.FirstHidden(core.Xid(last), h) // no horizon has passed a protected snapshot
 	}
 	for last < uint64(h) && !b.answered.CompareAndSwap(last, uint64(h)) {
 		last = b.answered.Load()
@@ -129,8 +137,19 @@ func (b *Book) Horizon(oldestActive core.Xid, oldest Reader) core.Xid {
 	return min(max(h, core.Xid(last)), limit) // only a new pin moves it backwards
 }
 
-// TooOld reports whether a horizon or a prune has passed r. It needs the exclusive lock.
-func (b *Book) TooOld(r Reader) bool {
+// OwnedSince returns the instant of the oldest result of Snapshot whose owner is active, or NoGuard.
+func (b *Book) OwnedSince() uint64 {
+	if owned := b.owned(); owned != nil {
+		return owned.At()
+	}
+	return NoGuard
+}
+
+// TooOld reports whether a horizon or a prune has passed s, which r stands for. It needs the exclusive lock.
+func (b *Book) TooOld(s core.Snapshot, r Reader) bool {
+	if _, owner, _, _, _ := s.Parts(); b.status(owner) == core.Active && b.OwnedSince() <= r.At() {
+		return false
+	}
 	h := core.Xid(b.answered.Load())
 	return b.state.Read().forgot > r.At() || r.FirstHidden(core.None, h) < h
 }
@@ -154,15 +173,15 @@ func (b *Book) Awaits(at uint64) bool { return at < *b.awaited.Read() }
 // Settle completes the prunes that no guard delays, and returns the number of aborts
 // forgotten. It needs the same locks as Prune.
 func (b *Book) Settle(oldest uint64) (forgotten int) {
-	s := b.state.Write()
+	s, protected := b.state.Write(), min(oldest, b.OwnedSince())
 	if ready := s.deferred.Take(oldest); len(ready) > 0 {
-		forgotten = s.aborts.Forget(ready, s.now+1, &s.pins, oldest != NoGuard)
+		forgotten = s.aborts.Forget(ready, s.now+1, &s.pins, protected != NoGuard)
 	}
 	if forgotten > 0 {
 		s.now++
 		s.forgot = s.now
 		*b.awaited.Write() = s.now
 	}
-	s.aborts.Drop(oldest)
+	s.aborts.Drop(protected)
 	return forgotten
 }

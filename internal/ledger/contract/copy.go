@@ -199,7 +199,7 @@ func (c *Copy) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []boo
 func (c *Copy) FirstHidden(from, limit core.Xid) core.Xid {
 	b := c.older.book
 	for x := range c.listed(c.older.covering(from, limit)) {
-		if from <= x && x < limit && b.Outcome(x) == core.Committed {
+		if from <= x && x < limit && !b.HasAborted(x) {
 			limit = x
 			if c.older.order == Sorted && x <= c.older.max {
 				break // every xid that follows is larger

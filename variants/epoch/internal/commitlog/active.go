@@ -16,6 +16,26 @@ func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
 	return x
 }
 
+// SealBelow seals the reserved xids in [from, limit), which are allocated.
+func (l *Log) SealBelow(from, limit core.Xid) {
+	for from < limit {
+		var run status.SealRun
+		start := from
+		from = limit
+		l.Current().cells(start, limit, func(x core.Xid, s *Segment, c *status.Cell) bool {
+			if c == nil { // I4: a Begin has reserved x, and has not added its segment yet
+				l.Extend(x)
+				from = x
+				return false
+			}
+			for w := status.Word(c.Load()); l.unused(x, w) && !s.Reused(); w = status.Word(c.Load()) {
+				l.words.Seal(c, w, &run)
+			}
+			return true
+		})
+	}
+}
+
 // FirstActive scans from x toward limit, for at most one array. It returns the first active xid and
 // true, or else the xid at which the scan must continue with the current directory.
 func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool) {

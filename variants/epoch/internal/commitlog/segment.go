@@ -9,13 +9,14 @@ import (
 // A Segment covers a range of consecutive xids. It has either an array of their status words or,
 // once compacted, a summary. Compaction makes a new Segment, so older directories keep the array.
 type Segment struct {
-	array   []status.Cell // nil if compacted
-	first   core.Xid      // the first xid; set only if there is an array
-	initial status.Word   // the word of an xid that no thread has touched
-	reused  atomic.Bool   // the array has started its next generation, in another segment; see reuse.go
-	merged  uint8         // the segment stands for 1<<merged segments; see merge.go
-	summary *summary      // nil unless compacted
-	scan    *scan         // nil if compacted
+	array   []status.Cell                   // nil if compacted
+	first   core.Xid                        // the first xid; set only if there is an array
+	initial status.Word                     // the word of an xid that no thread has touched
+	reused  atomic.Bool                     // the array has started its next generation, in another segment; see reuse.go
+	merged  uint8                           // the segment stands for 1<<merged segments; see merge.go
+	summary *summary                        // nil unless compacted
+	scan    *scan                           // nil if compacted
+	owners  atomic.Pointer[[]atomic.Uint64] // a bit for each xid that NoteOwner was given; nil if there is none
 }
 
 // newSegment returns a segment for an array whose cells all hold the given initial word.
@@ -46,6 +47,28 @@ func (s *Segment) BlockCell(x core.Xid) *status.Cell { return &s.array[x-s.first
 // TryBegin begins x if s, which may be nil, has its word and no thread has touched that. Blocks must have several xids.
 func (s *Segment) TryBegin(x core.Xid) bool {
 	return s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.initial), uint64(s.initial.Begun()))
+}
+
+// NoteOwner records that x has a slot for its snapshots. It does nothing unless s, which may be nil, has the word of x.
+func (s *Segment) NoteOwner(x core.Xid) {
+	if !s.Has(x) {
+		return
+	}
+	if s.owners.Load() == nil {
+		s.owners.CompareAndSwap(nil, new(make([]atomic.Uint64, (len(s.array)+63)/64)))
+	}
+	word := &(*s.owners.Load())[(x-s.first)/64]
+	for old := word.Load(); !word.CompareAndSwap(old, old|1<<((x-s.first)%64)); old = word.Load() {
+	}
+}
+
+// IsOwner reports whether s, which may be nil, has recorded NoteOwner(x).
+func (s *Segment) IsOwner(x core.Xid) bool {
+	if !s.Has(x) {
+		return false
+	}
+	bits := s.owners.Load()
+	return bits != nil && (*bits)[(x-s.first)/64].Load()>>((x-s.first)%64)&1 != 0
 }
 
 // Initial returns the Reserved word of an xid in s that no thread has touched.

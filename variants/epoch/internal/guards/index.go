@@ -30,7 +30,12 @@ type entry struct {
 	slot *Slot
 }
 
-func (e entry) gone() bool { return (e.slot.word.Load()^e.word)&^unwatched != 0 }
+func (e entry) gone() bool {
+	if e.word&owned != 0 {
+		return e.slot.inspect(0) != e.word // I7: it evicts the slot if the owner has finished
+	}
+	return (e.slot.word.Load()^e.word)&^unwatched != 0
+}
 
 // protects returns the guard's CSN, or Never if the guard has left its slot or the scope does not count it.
 func (e entry) protects(scope scope) uint64 {

@@ -70,8 +70,8 @@ func (l *Lease) Release() {
 // isParked reports whether a lease has parked the slot whose word is w.
 func isParked(w uint64) bool { return w&stateMask == 0 && w > closed }
 
-// take replaces a free or parked word by next, and reports whether it did.
+// take replaces a free, parked or abandoned word by next, and reports whether it did.
 func (s *Slot) take(next uint64) bool {
 	w := s.word.Load()
-	return (w == free || isParked(w)) && s.word.CompareAndSwap(w, next)
+	return (w == free || isParked(w) || w&owned != 0 && s.abandoned(w)) && s.word.CompareAndSwap(w, next)
 }

@@ -32,8 +32,9 @@ type Slot struct {
 	table *Table
 	word  atomic.Uint64 // a state in the low bits, and a CSN above them
 	uses  atomic.Uint64 // how many guards have ended here, which is also the next guard's token
+	owner atomic.Uint64 // in a table of Owners: an xid, and a tag in bit 0
 	added bool          // the slot is not part of the initial table
-	_     [103]byte
+	_     [95]byte
 }
 
 // The values and states of a slot's word.
@@ -43,8 +44,9 @@ const (
 	Claimed   = 1              // a claim; its CSN is the last one that a vacuum pushed, or 0
 	announced = 2              // bit 1: a guard, with its CSN; bit 0 is then the low bit of its token, not Claimed
 	unwatched = 4              // bit 2, beside announced: a session's guard that no prune has counted; see Lease
+	owned     = 8              // bit 3, beside announced: a transaction's snapshot, with a tag in bit 0; see Owners
 
-	stateBits = 3
+	stateBits = 4
 	stateMask = 1<<stateBits - 1
 )
 
@@ -66,11 +68,14 @@ func (s *Slot) Announce(claim, csn, token uint64) bool {
 
 // inspect returns the word of s. If it is a claim below the given CSN, inspect raises it to that CSN. The caller has read that
 // CSN from the clock. So unless the word is an announcement, the slot's next guard has at least that CSN (I7). A parked
-// slot has no room for a CSN, so inspect evicts it.
+// slot has no room for a CSN, so inspect evicts it. It does the same if the slot's owner has finished.
 func (s *Slot) inspect(now uint64) uint64 {
 	for {
 		w := s.word.Load()
-		if isParked(w) && !s.word.CompareAndSwap(w, free) {
+		if isParked(w) || w&owned != 0 && s.abandoned(w) {
+			if s.word.CompareAndSwap(w, free) {
+				return free
+			}
 			continue
 		}
 		if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {

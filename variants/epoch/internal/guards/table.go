@@ -23,8 +23,10 @@ type Table struct {
 	places    []Place
 	placement placement.Policy
 	clock     *clock.Clock
-	patience  int64 // the table shrinks once t.wasted exceeds this
-	_         [88]byte
+	patience  int64                  // the table shrinks once t.wasted exceeds this
+	owners    atomic.Pointer[Owners] // the second table, or nil
+	of        *Owners                // set in that second table
+	_         [72]byte
 	index     index
 	credit    atomic.Int64  // counts down to the next scan by the method Age
 	wasted    atomic.Int64  // the total size of the latest consecutive scans that found the table mostly free
@@ -141,20 +143,23 @@ func (t *Table) review(slots []*Slot, held int) {
 // Age lets the table shrink even if nobody asks for a horizon. Age sums its arguments over successive calls. Whenever
 // the sum reaches the number of slots, it counts the held ones and may shrink the table.
 func (t *Table) Age(reads int64) {
+	if o := t.Owners(); o != nil {
+		o.table.Age(reads)
+	}
 	slots := t.all()
 	if !t.grown(slots) || t.credit.Add(-reads) > 0 {
 		return
 	}
 	held := 0
 	for _, s := range slots {
-		if s.word.Load()&stateMask != 0 {
+		if w := s.word.Load(); w&stateMask != 0 && !s.abandoned(w) {
 			held++
 		}
 	}
 	t.review(slots, held)
 }
 
-// Oldest returns a CSN that is at most that of every guard, and of every future Retain.
+// Oldest returns a CSN that is at most that of every guard and of every snapshot whose owner is active, now or later.
 func (t *Table) Oldest() uint64 { return t.OldestSince(0) }
 
 // OldestSince is Oldest for a caller that knows a CSN at or below an earlier result. If the clock is still at that CSN, no
@@ -164,7 +169,8 @@ func (t *Table) OldestSince(known uint64) uint64 {
 	if now == known && !t.grown(t.all()) {
 		return min(now, t.OldestRetained())
 	}
-	return min(now, t.first(now, forHorizon))
+	// Read the owners before the guards: RetainSnapshot may register an owner's snapshot, and the owner may then finish.
+	return min(now, t.OldestOwned(now), t.first(now, forHorizon))
 }
 
 // OldestLive returns the smallest CSN of a guard whose Release has not begun, or Never. The clock must have reached the
@@ -188,7 +194,8 @@ func (t *Table) first(now uint64, scope scope) uint64 {
 }
 
 // List returns the CSNs of the guards below now, which it reads from the clock. A Retain that it misses has at least
-// that CSN. The caller holds the maintenance mutex.
+// that CSN. It then lowers now to the oldest snapshot of an active owner, whose later ones have no slot. The caller
+// holds the maintenance mutex.
 func (t *Table) List() (csns []uint64, now uint64) {
 	now = t.clock.Now() // I7: read the clock before the slots
 	for _, s := range t.all() {
@@ -196,7 +203,7 @@ func (t *Table) List() (csns []uint64, now uint64) {
 			csns = append(csns, csn)
 		}
 	}
-	return csns, now
+	return csns, min(now, t.OldestOwned(now))
 }
 
 // CheckReached panics if a live guard is older than csn.

@@ -1,0 +1,106 @@
+package ledger
+
+import (
+	"math"
+	"math/bits"
+
+	"xidlab/core"
+)
+
+// Owners has the first snapshot of each active transaction that has taken one, oldest first. A transaction's later
+// snapshots hide no more than its first, so they need no entry. The zero value is empty.
+//
+// A commit does not remove an entry. Instead, an entry counts as free once its owner has finished, so the methods take
+// a function that reports whether an owner is active. That function may be late to report a finish, but never early.
+// Add drops the free entries whenever the list has doubled, so every method costs O(1) amortised.
+type Owners[S any] struct {
+	list []Owned[S]
+	head int        // the entries before it are free, and cleared
+	seen []core.Xid // a hash set of the owners in list, with linear probing; at most half full
+}
+
+// An Owned is the first snapshot of a transaction.
+type Owned[S any] struct {
+	Owner core.Xid
+	At    uint64 // the instant of the snapshot
+	State S
+}
+
+// Add enters a snapshot of the active x, unless x has an entry. No entry has a later instant.
+func (o *Owners[S]) Add(x core.Xid, at uint64, state S, active func(core.Xid) bool) {
+	if 2*len(o.list) >= len(o.seen) {
+		o.Sweep(active)
+	}
+	if o.note(x) {
+		o.list = append(o.list, Owned[S]{x, at, state})
+	}
+}
+
+// note adds x to the hash set, and reports whether it is new there.
+func (o *Owners[S]) note(x core.Xid) bool {
+	for i := uint64(x) * 0x9e3779b97f4a7c15 >> 32; ; i++ { // Fibonacci hashing
+		switch cell := &o.seen[i&uint64(len(o.seen)-1)]; *cell {
+		case x:
+			return false
+		case core.None:
+			*cell = x
+			return true
+		}
+	}
+}
+
+// Len returns the number of entries, including the free ones.
+func (o *Owners[S]) Len() int { return len(o.list) }
+
+// Sweep drops the free entries, and gives the memory of a burst back.
+func (o *Owners[S]) Sweep(active func(core.Xid) bool) {
+	n := 0
+	for i := o.head; i < len(o.list); i++ {
+		if active(o.list[i].Owner) {
+			o.list[n] = o.list[i]
+			n++
+		}
+	}
+	clear(o.list[n:])
+	o.list, o.head = o.list[:n], 0
+	size := 2 << bits.Len(uint(n+n/2))
+	if size > cap(o.seen) || Oversized(size, cap(o.seen)) {
+		// The extra room keeps the arrays of different processors on separate cache lines.
+		o.list, o.seen = append(make([]Owned[S], 0, size/2+FirstRoom), o.list...), make([]core.Xid, size, max(size, FirstRoom))
+	}
+	o.seen = o.seen[:size]
+	clear(o.seen)
+	for i := range o.list {
+		o.note(o.list[i].Owner)
+	}
+}
+
+// Trim is Sweep for a caller that has finished a transaction, after which so many are active. It does nothing unless
+// most entries must be free.
+func (o *Owners[S]) Trim(open int, active func(core.Xid) bool) {
+	if len(o.list) > 2*open {
+		o.Sweep(active)
+	}
+}
+
+// Oldest returns the oldest entry that is not free, or nil. The result is valid until the next call of a method.
+func (o *Owners[S]) Oldest(active func(core.Xid) bool) *Owned[S] {
+	for ; o.head < len(o.list) && !active(o.list[o.head].Owner); o.head++ {
+		o.list[o.head] = Owned[S]{}
+	}
+	if o.head > len(o.list)/2 {
+		o.Sweep(active)
+	}
+	if o.head == len(o.list) {
+		return nil
+	}
+	return &o.list[o.head]
+}
+
+// Since returns the instant of the oldest entry that is not free, or one after everything.
+func (o *Owners[S]) Since(active func(core.Xid) bool) uint64 {
+	if oldest := o.Oldest(active); oldest != nil {
+		return oldest.At
+	}
+	return math.MaxUint64
+}
