@@ -111,7 +111,7 @@ func (f Failure) Error() string {
 // layers are the layers of the kit, in the order in which they run: the quick
 // and sharp ones first.
 var layers = []layer{
-	{"Promises", promises, true},
+	{"Promises", slices.Concat(promises, ownership), true},
 	{"Cases", cases, true},
 	{"Misuse", misuses, true},
 	{"Serializability", serializability, true},

@@ -25,6 +25,24 @@ var listing = []check{
 		t.release(copied, true)
 		l.check(guards[0].snap(), guards[2].snap())
 	}},
+	{"the list covers every snapshot of an active transaction", retains, owning(func(t *trial) {
+		l, x := newListTrial(t), t.begin()
+		var snaps []snap
+		for range 3 {
+			l.commit()
+			snaps = append(snaps, t.snapshot(x))
+		}
+		l.commit()
+		l.csns, l.from = l.lister.GuardCSNs()
+		l.say("GuardCSNs() = %v, %d", l.csns, l.from)
+		l.covers(snaps)
+		if first := csnOf(snaps[0]); l.includedAt(l.from) < l.includedAt(first) && !core.HorizonLags(t.m) {
+			t.fail("the second result must have reached the commits that %s includes, whose CSN is %d", snaps[0].name, first)
+		}
+		t.rollback(x)
+		l.returned = slices.Clone(l.csns)
+		l.check()
+	})},
 	{"the list has a serializable transaction", serializes, func(t *trial) {
 		l, x := newListTrial(t), t.begin()
 		s, err := t.m.(core.Serializer).BeginSerializable(x)

@@ -384,7 +384,7 @@ var promises = []check{
 		}
 		t.required(core.None)
 	}},
-	{"an active transaction holds back the horizon, but its unguarded snapshot does not", retains, func(t *trial) {
+	{"an active transaction holds back the horizon, but its snapshot does not after it has finished", retains, func(t *trial) {
 		x := t.begin()
 		s := t.snapshot(x)
 		d := t.begin()
@@ -556,7 +556,8 @@ var promises = []check{
 		t.oldestActive(min(a, x))
 	}},
 	{"a commit is invisible until it is replayed", recovers, replay},
-	{"below the bound, ObserveCommitted accepts only committed xids", recovers, func(t *trial) {
+	{"after a replay, no xid up to the replayed one is reserved or handed out", recovers, replayOverReserved},
+	{"ObserveCommitted refuses an active or aborted xid", recovers, func(t *trial) {
 		active, committed, aborted := t.begin(), t.begin(), t.begin()
 		t.commit(committed)
 		t.rollback(aborted)

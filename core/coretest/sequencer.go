@@ -54,6 +54,14 @@ var sequencing = []check{
 		t.release(second, true)
 		o.check(nil)
 	}},
+	{"OldestCSN counts the snapshot of an active transaction", retains, owning(func(t *trial) {
+		o, x := newOrder(t), t.begin()
+		first := o.guard(t.snapshot(x))
+		o.committed = append(o.committed, t.allocate())
+		o.check(nil, first, o.guard(t.snapshot(x)))
+		t.commit(x)
+		o.check(nil)
+	})},
 	{"OldestCSN counts a serializable transaction", serializes, func(t *trial) {
 		o, x := newOrder(t), t.begin()
 		s, err := t.m.(core.Serializer).BeginSerializable(x)

@@ -38,6 +38,7 @@ type trial struct {
 	shortened atomic.Bool // the deadline has stopped a thread
 
 	passed core.Xid // the exact horizon, if the last one was wrong
+	advice string   // ends the text of each failure
 	lagged bool     // the last horizon may have been below the exact one
 
 	behind   string // see failLater
@@ -66,7 +67,7 @@ func (t *trial) say(format string, args ...any) {
 // fail ends the check with the end of the diary and a sentence.
 func (t *trial) fail(format string, args ...any) {
 	t.Helper()
-	t.Fatalf("%s: %s", strings.Join(t.excerpt(), "; "), fmt.Sprintf(format, args...))
+	t.Fatalf("%s: %s%s", strings.Join(t.excerpt(), "; "), fmt.Sprintf(format, args...), t.advice)
 }
 
 // failLater takes note of a horizon that is too low. The check goes on, so that the lag hides no worse bug.

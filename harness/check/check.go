@@ -64,6 +64,7 @@ type checker struct {
 	snaps      map[uint64]int32
 	guardOf    map[uint64]*guard
 	guardsOf   map[int32][]*guard // by the operation that captured the snapshot
+	ownedUntil map[int32][]*guard // the snapshots of transactions, by the operation that finished their owner
 	guarded    []*guard
 	firstPrune int64
 	nextAny    []int32 // see nextCommitted
@@ -106,6 +107,7 @@ func (c *checker) run() (v *Violation) {
 	c.nodes()
 	c.snapshots()
 	c.index()
+	c.owners()
 	c.findGapless()
 	c.facts()
 	newSchedule(c).run()

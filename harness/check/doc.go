@@ -22,6 +22,9 @@
 // neighbours. It treats checkpoints and observations of the allocator's bound in the
 // same way.
 //
+// A snapshot with an owner counts as a guard that the owner's commit or abort releases,
+// except that it defers no prune.
+//
 // Three results are disjunctions: that a transaction is not active (not begun, or
 // finished), that none is active, and which one is the oldest. The checker resolves
 // them while it builds an order, again without a search. A call that never returned
@@ -66,7 +69,7 @@
 //     higher ObserveCommitted is called.
 //   - ErrTooOld is accepted if a transaction may have finished or been pruned since
 //     the snapshot, and no guard taken with the snapshot is live. After a prune,
-//     RetainSnapshot may return it for a guarded snapshot too. In an unordered manager,
+//     RetainSnapshot may return it for a guard of Retain too. In an unordered manager,
 //     discarding a reserved xid counts as a finish. The checker assumes such a discard
 //     unless a later snapshot, checkpoint or PeekNext records a bound, and completed calls
 //     hand out every xid below that bound. So after one unused xid, it accepts ErrTooOld

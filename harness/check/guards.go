@@ -7,11 +7,14 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/history"
+	wrong "xidlab/internal/horizon"
 )
 
-// A guard holds the horizon back, from the operation that made it to a release.
+// A guard holds the horizon back, from the operation that made it to a release. The snapshot of a transaction counts
+// as a guard too, whose release is the finish of its owner.
 type guard struct {
-	op       int32 // Retain or RetainSnapshot
+	op       int32 // Retain, RetainSnapshot, or a Snapshot with an owner
+	owned    bool  // it is such a Snapshot, so it has no Release and defers no prune
 	base     int32 // the operation that captured its snapshot
 	release  int32 // the node of its end; none if it never ended
 	ended    int64 // the earliest call of a release; history.Pending if there is none
@@ -85,6 +88,43 @@ func (c *checker) snapshots() {
 			c.bad(fmt.Sprintf("%s: that snapshot is not a guard", c.say(q)), i)
 		}
 	}
+}
+
+// owners adds the snapshots that their owners protect to the guards.
+func (c *checker) owners() {
+	c.ownedUntil = map[int32][]*guard{}
+	for i := range c.ops {
+		o, q := &c.ops[i], int32(i)
+		if o.Kind != history.Snapshot || !o.Granted() || o.Other == core.None {
+			continue
+		}
+		k := c.find(o.Other)
+		if k == none || c.txns[k].old {
+			continue
+		}
+		g := &guard{op: q, owned: true, base: q, release: c.txns[k].finish, ended: history.Pending}
+		if g.release != none {
+			g.ended = c.call[g.release]
+			c.ownedUntil[c.opOf(g.release)] = append(c.ownedUntil[c.opOf(g.release)], g)
+		}
+		c.guarded, c.guardsOf[q] = append(c.guarded, g), append(c.guardsOf[q], g)
+	}
+}
+
+// tooHighFor ends the text of a horizon that has passed g.
+func tooHighFor(g *guard) string {
+	if g.owned {
+		return tooHigh + "; " + wrong.Owner
+	}
+	return tooHigh
+}
+
+// noun describes g in a message, in the given words unless it is the snapshot of a transaction.
+func (g *guard) noun(guard string) string {
+	if g.owned {
+		return "the snapshot of an active transaction"
+	}
+	return guard
 }
 
 // made: q is about the snapshot or guard that operation s made. Real time shows
@@ -282,20 +322,24 @@ func (c *checker) mayHaveFinished(from, to int64) bool {
 // tooOld: q, about snapshot s, was refused as too old. That needs a reason:
 // something may have finished since (a manager that does not collapse needs a commit),
 // or may have been forgotten, or a reserved xid may have been discarded; and no guard of the same snapshot may live.
-// Only after a prune may RetainSnapshot refuse a snapshot that has a guard.
+// Only after a prune may RetainSnapshot refuse a snapshot that has a guard, and never one that its owner protects.
 func (c *checker) tooOld(q, s int32) {
 	if s == none {
 		return
 	}
 	o := &c.ops[q]
-	if o.Kind == history.RetainSnapshot && (c.past.pruned > 1 || c.firstPrune <= o.Return) {
-		return
-	}
+	pruned := o.Kind == history.RetainSnapshot && (c.past.pruned > 1 || c.firstPrune <= o.Return)
 	for _, g := range c.guardsOf[s] {
+		if pruned && !g.owned {
+			continue
+		}
 		if o.Kind == history.RetainSnapshot && g.op != s {
 			continue // before it was granted, a horizon may have passed the snapshot that nobody asked for
 		}
 		if c.ops[g.op].Return < o.Call && (g.ended == history.Pending || g.ended > o.Return) {
+			if g.owned {
+				c.bad(fmt.Sprintf("%s, but its owner was active the whole time: %s; %s", c.say(q), c.say(s), wrong.Owner), int(s), int(q))
+			}
 			c.bad(fmt.Sprintf("%s, but a guard protected the snapshot the whole time: %s", c.say(q), c.say(g.op)), int(s), int(g.op), int(q))
 		}
 	}
@@ -407,8 +451,8 @@ func (c *checker) passed(hs []horizon) {
 		for ; len(gs) > 0 && c.txns[gs[0].hides].x < h.x; gs = gs[1:] {
 			g := gs[0]
 			if g.release == none {
-				c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to a guard that was never released: %s; "+tooHigh,
-					c.say(h.q), c.txns[g.hides].x, c.say(g.op)), append(c.with(h.q, g.hides), int(g.op))...)
+				c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to %s: %s; %s", c.say(h.q), c.txns[g.hides].x,
+					g.noun("a guard that was never released"), c.say(g.op), tooHighFor(g)), append(c.with(h.q, g.hides), int(g.op))...)
 			}
 			j := c.join()
 			c.edge(joint, j, becauseGuard, none)
@@ -454,7 +498,8 @@ func (c *checker) surelyGuarded(hs []horizon) {
 			if replay >= 0 && !slices.Contains(ops, replay) {
 				ops = append(ops, replay)
 			}
-			c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to a live guard: %s; "+tooHigh, c.say(h.q), x, c.say(g.op)), ops...)
+			c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to %s: %s; %s",
+				c.say(h.q), x, g.noun("a live guard"), c.say(g.op), tooHighFor(g)), ops...)
 		}
 	}
 }

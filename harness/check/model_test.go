@@ -22,6 +22,7 @@ type state struct {
 	void      uint16    // set aside, and never to be handed out
 	unnamed   uint16    // set aside, and not to be handed out by a Begin
 	snaps     [8]uint16 // what each captured snapshot includes
+	owners    [8]uint8  // of those that Snapshot has captured
 	captured  uint8
 	guards    uint8 // live
 	floor     uint8 // the last horizon, or what was pinned below since
@@ -93,11 +94,14 @@ func (s *state) status(x core.Xid) core.Status {
 	return core.Unallocated
 }
 
+// owned reports whether an active transaction protects the snapshot.
+func (s *state) owned(snap uint64) bool { return s.active()&(1<<s.owners[snap]) != 0 }
+
 // required returns the horizon, next if nothing is required.
 func (s *state) required() core.Xid {
 	h := min(core.Xid(s.next), lowest(s.active()))
 	for g := range s.snaps {
-		if s.guards&(1<<g) != 0 {
+		if s.guards&(1<<g) != 0 || s.owned(uint64(g)) {
 			h = min(h, lowest(s.committed&^s.snaps[g]&^1))
 		}
 	}
@@ -332,9 +336,9 @@ func (s *state) answer(m *model, o call) bool {
 		}
 		b := uint64(m.base[o.Of])
 		if o.Result == history.TooOld { // it may be refused if a horizon would have passed it
-			return s.guards&(1<<b) == 0 && (s.passed(b, core.Xid(s.answered)) || s.hidesCommitted(b))
+			return s.guards&(1<<b) == 0 && !s.owned(b) && (s.passed(b, core.Xid(s.answered)) || s.hidesCommitted(b))
 		}
-		if o.Result != history.OK || s.captured&(1<<b) == 0 || s.passed(b, core.Xid(s.answered)) {
+		if o.Result != history.OK || s.captured&(1<<b) == 0 || s.passed(b, core.Xid(s.answered)) && !s.owned(b) {
 			return false
 		}
 		s.snaps[o.Snap] = s.snaps[b]
@@ -486,6 +490,8 @@ func (s *state) snapshot(m *model, o *history.Op) bool {
 	s.capture(o.Snap, m)
 	if o.Kind == history.Retain {
 		s.guards |= 1 << o.Snap
+	} else {
+		s.owners[o.Snap] = uint8(owner)
 	}
 	return true
 }
@@ -504,7 +510,7 @@ func (s *state) lookup(m *model, o *history.Op) bool {
 				return false
 			}
 		}
-		return s.stale&(1<<b) != 0 || s.hidesCommitted(b)
+		return !s.owned(b) && (s.stale&(1<<b) != 0 || s.hidesCommitted(b))
 	}
 	want := s.snaps[b]&bit(o.Xid) != 0
 	if o.Xid != core.None && o.Xid == m.owner[b] {

@@ -239,6 +239,9 @@ func (c *checker) carryGuards(p *past, keep []bool, settled map[int32]bool) {
 		}
 		keep[g.op], keep[g.base] = true, true
 	}
+	for _, g := range c.guarded {
+		keep[g.op] = keep[g.op] || g.owned && (g.release == none || c.isPendingNode(g.release))
+	}
 	xid := func(k int32) core.Xid {
 		if k == none {
 			return core.None

@@ -33,7 +33,7 @@ func (c *checker) forgetting() {
 	// When each prune can have forgotten something, at the earliest. The
 	// guards that were surely captured before it have all ended by then.
 	earliest := make(map[int32]int64, len(prunes))
-	gs := slices.Clone(c.guarded)
+	gs := slices.DeleteFunc(slices.Clone(c.guarded), func(g *guard) bool { return g.owned })
 	slices.SortFunc(gs, func(a, b *guard) int { return cmp.Compare(c.ops[a.op].Return, c.ops[b.op].Return) })
 	latest := int64(first)
 	holder := none // the guard that ends the latest

@@ -32,15 +32,21 @@ func (c *checker) passedUnordered(hs []horizon) {
 					c.finishedBelow(h, i, x)
 				}
 			case history.Release:
-				g := c.guardOf[o.Of]
-				if g == nil || g.hides == none || c.opOf(g.release) != i {
-					continue
-				}
-				if t := &c.txns[g.hides]; t.x < h.x && c.surelyBegun(t, h.q) {
-					c.edge(g.release, h.q, becauseGuard, g.hides)
+				if g := c.guardOf[o.Of]; g != nil && c.opOf(g.release) == i {
+					c.endedBelow(h, g)
 				}
 			}
+			for _, g := range c.ownedUntil[i] {
+				c.endedBelow(h, g)
+			}
 		}
+	}
+}
+
+// endedBelow: g ended before a horizon passed a transaction that g hides, if that had begun.
+func (c *checker) endedBelow(h horizon, g *guard) {
+	if g.hides != none && c.txns[g.hides].x < h.x && c.surelyBegun(&c.txns[g.hides], h.q) {
+		c.edge(g.release, h.q, becauseGuard, g.hides)
 	}
 }
 

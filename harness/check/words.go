@@ -103,12 +103,14 @@ func (c *checker) witness(circle []step, support []string, nodes []int32) *Viola
 		add(st.from)
 		add(st.to)
 		add(c.lookupBehind(st))
+		high := tooHigh
 		if g := c.guardBehind(st); g != nil {
+			high = tooHighFor(g)
 			nodes = append(nodes, g.base, g.op, c.txns[g.hides].commit)
 			support = append(support, fmt.Sprintf("%s is invisible to %s", c.nameNode(c.txns[g.hides].commit), c.name(g.op)))
 		}
 		if len(circle) == 2 && (st.why == becauseGuard || st.why == becausePrefix) && c.ifHorizon(c.opOf(st.to)) != "" {
-			support = append(support, "The horizon is "+tooHigh)
+			support = append(support, "The horizon is "+high)
 		}
 		for _, h := range c.heldBy[st.to] {
 			add(h)
@@ -139,7 +141,7 @@ func (c *checker) ifHorizon(q int32) string {
 // guardBehind returns the guard whose release must precede a horizon according to st, or nil.
 func (c *checker) guardBehind(st step) *guard {
 	for _, g := range c.guarded {
-		if st.why == becauseGuard && g.release == st.from && g.hides != none {
+		if st.why == becauseGuard && g.release == st.from && g.hides != none && (!g.owned || g.hides == st.txn) {
 			return g
 		}
 	}

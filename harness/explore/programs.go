@@ -8,7 +8,7 @@ import (
 
 // Programs lists the programs that every variant is checked with. Each is small
 // and looks for one bug.
-var Programs = slices.Concat(plainPrograms, serialPrograms, sessionPrograms, sessionsOnlyPrograms, csnPrograms)
+var Programs = slices.Concat(plainPrograms, ownerPrograms, serialPrograms, sessionPrograms, sessionsOnlyPrograms, csnPrograms)
 
 // plainPrograms have no serializable transactions.
 var plainPrograms = []Program{
@@ -425,6 +425,8 @@ var plainPrograms = []Program{
 		About: "an active transaction is treated as part of the replayed xid range above it"},
 	{Name: "observe-far", Text: "x=Begin ObserveCommitted(20) y=Begin g=Retain Rollback(x); Commit(y) || InProgress(g) OldestRequired",
 		About: "the search for a guard's invisible xids stops in a long replayed xid range"},
+	{Name: "observe-reserved", Text: "AllocateCommitted AllocateCommitted g=Retain; ObserveCommitted(3) || AllocateCommitted || OldestRequired",
+		About: "a replayed xid that was reserved is handed out too, or the horizon passes it beside an older guard"},
 	{Name: "observe-retained", Text: "s=Snapshot; ObserveCommitted(3) || Retain; RetainSnapshot(s) OldestRequired",
 		About: "a guard taken after a replay is treated as being as old as a snapshot taken before the replay"},
 	{Name: "observe-horizon", Text: "x=Begin; ObserveCommitted(5) || g=Retain Includes(g, 3) || OldestRequired",

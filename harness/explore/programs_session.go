@@ -51,6 +51,8 @@ var sessionPrograms = []Program{
 		About: "the table of guards shrinks or is indexed, and loses the guard that a session takes meanwhile"},
 	{Name: "session-indexed", Text: "x=Begin y=Begin g=c.Retain Commit(x) Retain Retain Rollback(y) OldestRequired; PruneAborted || OldestRequired; OldestRequired",
 		About: "a prune marks a session's guard, and an index of the guards takes it for released"},
+	{Name: "session-listed", Text: "x=Begin Begin Begin CommitGroup(x, x); g=c.Retain || Commit(x); OldestRequired",
+		About: "a session's guard forgets a transaction that a refused group has moved among the long ones"},
 	{Name: "session-copy", Text: "x=Begin g=c.Retain Commit(x); h=RetainSnapshot(g) || c.Release(g) OldestRequired; OldestRequired",
 		About: "a session's snapshot is retained again although the horizon has passed it"},
 	{Name: "session-close", Text: "x=Begin g=c.Retain Commit(x); c.Close(g) || h=d.Retain OldestRequired; OldestRequired",

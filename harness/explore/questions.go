@@ -7,7 +7,6 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/follow"
-	"xidlab/internal/horizon"
 )
 
 // The final questions are asked of the manager when everything has ended, and
@@ -241,7 +240,7 @@ func (q *questions) when(i int) string {
 // wrongHorizon is difference for a horizon.
 func (q *questions) wrongHorizon(i int) string {
 	got, exact := core.Xid(q.got[i]), core.Xid(q.words[i])
-	fault := horizon.Fault(got, exact, q.got[i+1] == truth(q.got[i] < q.got[0]), q.f.Lags)
+	fault := q.f.Fault(got, exact, q.got[i+1] == truth(q.got[i] < q.got[0]), q.f.Lags)
 	return fmt.Sprintf("%s OldestRequired is %s, want %s; %s", q.when(i), follow.Name(got), follow.Name(exact), fault)
 }
 

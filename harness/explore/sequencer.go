@@ -34,10 +34,35 @@ func (c *client) checkCSNs() {
 		return
 	}
 	c.eachAnswer(func(retain *step, a *follow.Answer) {
-		if operations[retain.Op].gives == guard && a.OK() && c.alwaysGuarded(retain) {
+		if operations[retain.Op].gives == guard && a.OK() && (c.alwaysGuarded(retain) || c.handedOver(retain)) || c.stillOwned(retain) {
 			c.eachAnswer(func(st *step, a *follow.Answer) { c.checkCSN(retain, st, a) })
 		}
 	})
+}
+
+// stillOwned reports whether st is a Snapshot whose owner has protected it to the end.
+func (c *client) stillOwned(st *step) bool {
+	if st.Op != follow.Snapshot || c.have&retains == 0 {
+		return false
+	}
+	_, owner, _, _, _ := c.Snaps[st.Dst].Parts()
+	return core.IsActive(c.Manager, owner)
+}
+
+// handedOver reports whether retain has taken a snapshot over from its active owner, and keeps it to the end. It accepts
+// only programs in which nothing but a later step of the same thread could finish that owner.
+func (c *client) handedOver(retain *step) bool {
+	_, owner, _, _, _ := c.Snaps[retain.Dst].Parts()
+	for _, steps := range slices.Concat([][]step{c.script.setup, c.script.end}, c.script.threads) {
+		copied := false
+		for i, st := range steps {
+			copied = copied || &steps[i] == retain
+			if st.Op == follow.Release || !copied && st.Op != follow.Snapshot && len(st.xidArgs) > 0 {
+				return false
+			}
+		}
+	}
+	return retain.Op == follow.RetainSnapshot && owner != core.None
 }
 
 func (c *client) checkCSN(retain, st *step, a *follow.Answer) {
@@ -96,7 +121,13 @@ var csnPrograms = []Program{
 		About: "OldestCSN takes the guard that was registered first for the oldest"},
 	{Name: "csn-handover", Text: "g=Retain AllocateCommitted; h=RetainSnapshot(g) Release(g) || OldestCSN",
 		About: "OldestCSN misses a snapshot that moves from one guard to another"},
+	{Name: "csn-owner", Text: "x=Begin y=Begin; s=Snapshot(y) || Commit(x) OldestCSN",
+		About: "OldestCSN passes the snapshot of an active transaction"},
+	{Name: "csn-owner-handover", Text: "y=Begin s=Snapshot(y) AllocateCommitted; h=RetainSnapshot(s) Commit(y) || OldestCSN",
+		About: "OldestCSN misses a snapshot that moves from its owner to a guard"},
 
+	{Name: "list-owner", Text: "x=Begin y=Begin z=Begin s=Snapshot(z) Commit(x); t=Snapshot(z) || Commit(y) GuardCSNs",
+		About: "the list covers only the first snapshot of an active transaction"},
 	{Name: "list-guard", Text: "x=c.Begin; g=d.Retain || c.Commit(x) GuardCSNs",
 		About: "the list lacks a guard that is captured but not yet published"},
 	{Name: "list-reopen", Text: "w=c.Retain c.Release(w); g=c.Retain || x=d.Begin d.Commit(x) GuardCSNs",

@@ -55,8 +55,9 @@ type Follower struct {
 	Allocating bool        // another thread may be inside a Begin or AllocateCommitted
 
 	certainty certainty
-	vagueGap  bool     // a gap began at an unknown bound, so its first xids may have been reserved
-	replayed  []uint64 // the instants of the snapshots taken at boundReplayed
+	vagueGap  bool       // a gap began at an unknown bound, so its first xids may have been reserved
+	replayed  []uint64   // the instants of the snapshots taken at boundReplayed
+	doubtful  []core.Xid // replayed while they seemed reserved; the manager may have discarded them before
 	asides    []aside
 	watch     watch
 }
@@ -369,13 +370,25 @@ func (f *Follower) required(h core.Xid, ok, alone bool) bool {
 		}
 	}
 	mayLag := !alone || f.Lags
-	switch fault := horizon.Fault(h, want, ok == (h < m.PeekNext()), mayLag); {
+	switch fault := f.Fault(h, want, ok == (h < m.PeekNext()), mayLag); {
 	case !mayLag && (h != want || ok != (want < m.PeekNext())):
 		return f.no("exactly %s, since no other call was running; %s", Name(want), fault)
 	case !m.OldestRequiredAs(h, ok):
 		return f.no("at most %s, and not below an earlier result; %s", Name(want), fault)
 	}
 	return true
+}
+
+// Fault is [horizon.Fault]. It adds the remedy if the horizon has passed the snapshot of an active transaction.
+func (f *Follower) Fault(got, exact core.Xid, flagged, mayLag bool) string {
+	fault := horizon.Fault(got, exact, flagged, mayLag)
+	for i, s := range f.Snaps {
+		if _, owner, _, _, _ := s.Parts(); got > exact && f.Guards[i] == (core.Guard{}) && core.IsActive(f.Spec, owner) &&
+			f.Spec.Status(exact) == core.Committed && !s.Includes(exact) {
+			return fault + "; " + horizon.Owner
+		}
+	}
+	return fault
 }
 
 func (f *Follower) checkpoint(op Op, a *Answer, alone bool) bool {
@@ -397,6 +410,10 @@ func (f *Follower) State(buf []byte) []byte {
 		for _, s := range f.Snaps {
 			buf = append(buf, bit(slices.Contains(f.replayed, instant(s))))
 		}
+	}
+	buf = binary.AppendUvarint(buf, uint64(len(f.doubtful)))
+	for _, x := range f.doubtful {
+		buf = binary.AppendUvarint(buf, uint64(x))
 	}
 	for _, a := range f.asides {
 		buf = binary.AppendUvarint(buf, uint64(a.x))

@@ -145,14 +145,19 @@ func (f *Follower) beforeReplay(x core.Xid, a *Answer) {
 			f.Spec.Reserve(k + 1)
 		}
 	}
-	if a.OK() {
-		f.Spec.GiveUp(x) // this has no effect beyond the bound, where x ends a gap
+	if a.OK() && f.Spec.Status(x) == core.Reserved {
+		f.doubtful = append(f.doubtful, x)
 	}
 }
 
 // reservedBelow explains a horizon inside a gap by xids that were reserved before the gap was observed. It returns
 // the specification's horizon after that.
 func (f *Follower) reservedBelow(h core.Xid) core.Xid {
+	for _, x := range f.doubtful {
+		if x < h && f.Spec.Required() < h {
+			f.Spec.HadReserved(x + 1)
+		}
+	}
 	if f.guesses() && h > f.Spec.Required() {
 		f.Spec.HadReserved(h)
 	}
@@ -161,7 +166,7 @@ func (f *Follower) reservedBelow(h core.Xid) core.Xid {
 
 // ExpectHorizon prepares the specification for a direct comparison of its horizon with h.
 func (f *Follower) ExpectHorizon(h core.Xid) {
-	if f.vagueGap {
+	if f.vagueGap || f.doubtful != nil {
 		f.reservedBelow(h)
 	}
 }

@@ -30,6 +30,7 @@ const (
 // back even if the manager has forgotten an old writer.
 type ageing struct {
 	keepsOld   bool  // or else a new reader replaces old whenever the age has doubled
+	owns       bool  // old is a transaction that has called Snapshot
 	writers    bool  // two transactions stay open
 	noVacuum   bool  // so the manager must remember every abort
 	pins       bool  // an abort is pinned, so it must hold the horizon back and outlast every prune
@@ -43,6 +44,7 @@ type ageing struct {
 
 var (
 	oldReader  = ageing{keepsOld: true}
+	oldOwner   = ageing{keepsOld: true, owns: true}
 	oldWriters = ageing{writers: true, abortEvery: 8}
 	oldAborts  = ageing{noVacuum: true, abortEvery: 2}
 	oldPin     = ageing{pins: true, abortEvery: 8}
@@ -54,6 +56,7 @@ func (a ageing) run(p *phase) {
 		a.rows = append(a.rows, a.writer.write(func(*version) {}))
 	}
 	sessions := []*session{p.connect(), p.connect(), a.writer}
+	sessions[0].owns = a.owns
 	endWriters := func() {}
 	if a.writers {
 		endWriters = a.beginWriters()

@@ -10,7 +10,7 @@ import (
 	"xidlab/internal/horizon"
 )
 
-// A reader is a guard that checks its own answers by five rules:
+// A reader is a guard, or the snapshot of a transaction. It checks its own answers by five rules:
 //
 //  1. A commit that returned before Retain was called is visible.
 //  2. A commit that was called after Retain returned is invisible.
@@ -23,6 +23,7 @@ import (
 type reader struct {
 	*session
 	snap                     core.Snapshot
+	owner                    core.Xid // None for a guard
 	lastReturned, lastCalled int64
 	started                  moment
 	answers                  []answer
@@ -40,7 +41,12 @@ func (s *session) startRead() *reader {
 	}
 	s.acquire(&s.guards, leastGuards, func() {
 		var err error
-		r.snap, err = s.Retain()
+		if s.owns {
+			r.owner, err = s.Begin()
+			r.snap = s.manager.Snapshot(r.owner)
+		} else {
+			r.snap, err = s.Retain()
+		}
 		must(err)
 	})
 	r.snap, r.lastCalled, r.started = r.snap.WithOwner(core.None), s.called.Load(), s.now()
@@ -76,7 +82,19 @@ func (r *reader) reread() {
 func (r *reader) endRead() {
 	r.reread()
 	r.lookup(r.committed(r.lastReturned + 1).Load()) // a wrong horizon passes this row first
-	r.guards.release(func() { must(r.Release()) })
+	end := r.Release
+	if r.owns {
+		end = r.Commit
+	}
+	r.guards.release(func() { must(end()) })
+}
+
+// fail adds the remedy if the reader is a transaction.
+func (r *reader) fail(text string, inEngine *calllog.Failure) {
+	if r.owns {
+		text += "; " + horizon.Owner
+	}
+	r.phase.fail(text, inEngine)
 }
 
 // lookup reports false for ok if v is nil, or if there is no answer.
@@ -140,7 +158,9 @@ func (p *phase) askHorizon() {
 
 // vacuum makes the calls by which a store decides what to remove.
 func (r *reader) vacuum() {
-	r.askHorizon()
+	if r.askHorizon(); r.owns {
+		r.manager.Snapshot(r.owner) // a later snapshot must not end the protection of the first
+	}
 	csn := r.csn()
 	if q := core.SequencerOf(r.manager); q != nil && q.OldestCSN() > csn {
 		r.fail(fmt.Sprintf("OldestCSN is above an open reader's CSN %d; %s", csn, horizon.TooHigh), nil)

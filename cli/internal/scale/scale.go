@@ -2,7 +2,8 @@
 // too long to check, so each reader checks its own answers; see reader.
 //
 // Each phase of the check has a new manager. In the first, many workers read and commit at once. Each later one ages
-// something that the manager must remember: a reader, a writer, an abort, a pin or an unfinished commit.
+// something that the manager must remember: a guard, the snapshot of a transaction, a writer, an abort, a pin or an
+// unfinished commit.
 package scale
 
 import (
@@ -87,6 +88,10 @@ func Run(ctx context.Context, cfg Config) (r Result) {
 		parts := time.Duration(3) // the old writers need two
 		if pins = pins && !only && p.horizon != nil; pins {
 			parts++
+		}
+		if p.hasOwners() {
+			parts++
+			age(oldOwner.run, parts, new(int), "after the snapshot of a transaction was open for %d commits")
 		}
 		age(oldReader.run, 1, &r.Age, "after a reader was open for %d commits")
 		if p.engine.HasXids() && p.room >= 4 || p.engine == nil && p.room >= 5 { // the limit may count sessions

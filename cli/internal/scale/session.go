@@ -29,6 +29,7 @@ type session struct {
 	core.Session
 	*phase
 	writing  *version       // nil if nobody will read the row
+	owns     bool           // its readers are transactions that call Snapshot, and take no guard
 	applying func(*version) // runs in a commit before the row gets its stamp; may be nil
 }
 
@@ -42,6 +43,12 @@ func (p *phase) connect() *session {
 		}
 	})
 	return s
+}
+
+// hasOwners reports whether the manager must protect the snapshots of transactions, and has room for them.
+func (p *phase) hasOwners() bool {
+	_, retains := p.manager.(core.Retainer)
+	return retains && p.room > max(p.Workers, 3)
 }
 
 func (s *session) disconnect() { s.sessions.release(s.Close) }

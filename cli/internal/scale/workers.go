@@ -14,8 +14,9 @@ const freeRounds, stalledRounds = 8, 4
 // workers is the phase with many sessions.
 //
 // On few CPUs, commits hardly ever queue up by chance. So one of them regularly stalls before it stamps its row, as a
-// slow write does. The others then queue behind it or overtake it. The first worker only reads, so that new readers
-// arrive meanwhile. No worker waits for another one's Open or Retain, because a full table may block those.
+// slow write does. The others then queue behind it or overtake it. The first worker only reads, in transactions if
+// it can, so that new readers arrive meanwhile. No worker waits for another one's Open or Retain, because a full table
+// may block those.
 type workers struct {
 	*phase
 	latest    []atomic.Pointer[version] // of each worker
@@ -49,7 +50,7 @@ func (p *phase) manyWorkers() {
 // least one transaction, however late it is.
 func (w *workers) work(i int, begin <-chan struct{}) {
 	s, rng := w.connect(), rand.New(rand.NewPCG(uint64(i), 0))
-	s.applying = w.delay
+	s.applying, s.owns = w.delay, i == 0 && w.hasOwners()
 	r := s.startRead()
 	<-begin
 	for first := true; first || !w.over(w.returned.Load()); first, r = false, s.startRead() {

@@ -187,7 +187,8 @@ type serialSession struct {
 	snap    core.Snapshot
 	guard   core.Guard
 	guarded bool
-	since   int          // len(commits) when the guard was captured
+	owned   bool         // it has taken a Snapshot with its xid
+	since   int          // len(commits) when the guard or the first such snapshot was captured
 	levels  [][]core.Xid // live xids by level; the first of level 0 is the transaction's
 	subs    []family     // of this transaction
 
@@ -308,6 +309,9 @@ func (ss *serialSession) capture(s *serial) error {
 	}
 	if ss.iso == trace.ReadCommitted || s.retainer == nil {
 		ss.snap = s.m.Snapshot(ss.top())
+		if !ss.owned && ss.top() != core.None {
+			ss.owned, ss.since = true, len(s.commits)
+		}
 	} else {
 		ss.guard = s.retainer.Retain(ss.top())
 		ss.snap, ss.guarded, ss.since = ss.guard.Snapshot, true, len(s.commits)
@@ -465,7 +469,7 @@ func (s *serial) end(ss *serialSession, k trace.Kind) error {
 		s.log(ss.tx, committed)
 	}
 	s.subs = append(s.subs, ss.subs...)
-	ss.has, ss.registered = false, core.None
+	ss.has, ss.owned, ss.registered = false, false, core.None
 	return ss.release()
 }
 
@@ -490,7 +494,7 @@ func (s *serial) horizons() error {
 	if s.retainer != nil {
 		want := oldest
 		for i := range s.sessions {
-			if ss := &s.sessions[i]; ss.guarded || ss.registered != core.None {
+			if ss := &s.sessions[i]; ss.guarded || ss.owned || ss.registered != core.None {
 				for _, x := range s.commits[ss.since:] {
 					want = min(want, x)
 				}

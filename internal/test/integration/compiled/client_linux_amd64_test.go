@@ -27,6 +27,7 @@ type client struct {
 	active  bool
 	guard   core.Guard // of a session, only the snapshot
 	guarded bool
+	owned   bool // the transaction has the snapshot in guard, which is no guard then
 }
 
 // newClient uses a session in any case if the manager has no plain calls.
@@ -76,7 +77,7 @@ func (c *client) end(inSession func(core.Session) error, plain func(*record.Work
 	default:
 		must(plain(c.w, c.xid))
 	}
-	c.active = false
+	c.active, c.owned = false, false
 }
 
 func (c *client) retain() {
@@ -87,6 +88,15 @@ func (c *client) retain() {
 		c.guard = c.w.Retain(core.None)
 	}
 	must(err)
+}
+
+// snapshot takes a snapshot that the client's transaction protects. A sessions-only manager gets a guard instead.
+func (c *client) snapshot() {
+	if c.only != nil {
+		c.retain()
+		return
+	}
+	c.guard.Snapshot, c.owned = c.w.Snapshot(c.xid), true
 }
 
 // release ends the client's guard, if it has one.
@@ -101,9 +111,9 @@ func (c *client) release() {
 	c.guarded = false
 }
 
-// ask records what the client's guard sees, if it has one.
+// ask records what the client's protected snapshot sees, if it has one.
 func (c *client) ask() {
-	if c.guarded {
+	if c.guarded || c.owned {
 		must(c.question(c.guard.Snapshot))
 	}
 }

@@ -26,6 +26,7 @@ var calls = []call{
 	{"Commit", []func(*client){(*client).begin, (*client).hold}, (*client).commit},
 	{"Rollback", []func(*client){(*client).begin}, (*client).rollback},
 	{"Retain", nil, (*client).retain},
+	{"Snapshot", []func(*client){(*client).begin, (*client).snapshot, (*client).commit, (*client).release, (*client).begin}, (*client).snapshot},
 	{"Release", []func(*client){(*client).hold}, (*client).release},
 }
 
