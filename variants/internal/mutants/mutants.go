@@ -76,7 +76,10 @@ const (
 	peekOffByOne
 	pinsTooMuch
 	poolOutlivesHorizon
+	poolOutlivesReplay
 	poolOverlaps
+	protectsLatest
+	pruneEndsProtection
 	pruneGivesUp
 	pruneIgnoresGuards
 	pruneIgnoresPins
@@ -87,6 +90,7 @@ const (
 	reservedInProgress
 	retainsTooOld
 	rollsBackCommitted
+	snapshotsUnprotected
 	staleCache
 	statusRemembers
 	tokenReused
@@ -143,7 +147,10 @@ var All = []Mutant{
 	of("PeekOffByOne", "PeekNext returns the last xid handed out instead of the next one", peekOffByOne, Stress),
 	of("PinsTooMuch", "Pin accepts an xid above MaxXid", pinsTooMuch),
 	of("PoolOutlivesHorizon", "an xid is handed out below a horizon that was already returned", poolOutlivesHorizon),
+	of("PoolOutlivesReplay", "a reserved xid is handed out below one that was replayed", poolOutlivesReplay),
 	of("PoolOverlaps", "Begin also hands out the xids reserved for AllocateCommitted", poolOverlaps, Stress),
+	of("ProtectsLatest", "a transaction's later snapshot ends the protection of its first", protectsLatest),
+	of("PruneEndsProtection", "RetainSnapshot refuses the snapshot of an active transaction after a prune", pruneEndsProtection),
 	of("PruneGivesUp", "a prune that a guard defers never runs", pruneGivesUp),
 	of("PruneIgnoresGuards", "a prune forgets an abort that a live guard still needs", pruneIgnoresGuards, Stress),
 	of("PruneIgnoresPins", "a prune forgets a pinned xid", pruneIgnoresPins),
@@ -154,6 +161,7 @@ var All = []Mutant{
 	of("ReservedInProgress", "InProgress lists reserved or aborted xids", reservedInProgress, Stress),
 	of("RetainsTooOld", "RetainSnapshot accepts a snapshot that the horizon has passed (PostgreSQL)", retainsTooOld, Stress),
 	of("RollsBackCommitted", "a rollback after a commit succeeds (DuckDB)", rollsBackCommitted, Stress),
+	of("SnapshotsUnprotected", "the snapshot of an active transaction does not hold the horizon back", snapshotsUnprotected, Stress),
 	of("StaleCache", "a cached snapshot is reused after AllocateCommitted, ObserveCommitted or a prune (PostgreSQL)", staleCache, Stress),
 	of("StatusRemembers", "Status reports a pruned xid as aborted", statusRemembers, Stress),
 	of("TokenReused", "a released guard's token is reused for the next guard", tokenReused, Stress),

@@ -43,6 +43,7 @@ type tx struct {
 	forgotten bool        // aborted, and counts as committed
 	published bool        // false only in commitInTwoSteps
 	ended     uint64
+	first     *view // of its first Snapshot
 }
 
 // A span is the xids from, from+1, …, to-1.
@@ -144,7 +145,7 @@ func (m *manager) AllocateCommitted() core.Xid {
 	}
 	x := m.pool.from
 	m.pool.from++
-	m.add(x, &tx{core.Committed, false, true, m.tick()})
+	m.add(x, &tx{status: core.Committed, published: true, ended: m.tick()})
 	return x
 }
 
@@ -268,7 +269,12 @@ func (m *manager) OldestActive() (core.Xid, bool) {
 
 func (m *manager) Snapshot(self core.Xid) core.Snapshot {
 	defer m.lock()()
-	return m.snapshot(self)
+	s := m.snapshot(self)
+	if t := m.txs[self]; t != nil && (t.first == nil || m.is(protectsLatest)) {
+		sv, _, _, _, _ := s.Parts()
+		t.first = sv.(*view)
+	}
+	return s
 }
 
 func (m *manager) snapshot(self core.Xid) core.Snapshot {
@@ -359,9 +365,20 @@ func (m *manager) ObserveCommitted(x core.Xid) error {
 		if !m.is(staleCache) {
 			m.cached = nil
 		}
+	case s == core.Reserved:
+		m.add(x, &tx{status: core.Committed, published: true, ended: m.tick()})
 	case s != core.Committed && !m.is(observesActive):
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
 	}
+	for ; m.pool.from < min(m.pool.to, x+1) && (!m.is(poolOutlivesReplay) || s == core.Reserved); m.pool.from++ {
+		m.void = append(m.void, m.pool.from)
+	}
+	m.void = slices.DeleteFunc(m.void, func(y core.Xid) bool {
+		if y < x { // like a pruned xid, it counts as committed and holds no horizon back
+			m.add(y, &tx{status: core.Aborted, forgotten: true, published: true})
+		}
+		return y <= x
+	})
 	return nil
 }
 
@@ -522,7 +539,9 @@ func (m *manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 		return core.Guard{}, core.ErrForeign
 	}
 	x, hides := m.hiddenBy(v)
-	if (hides && x < m.answered || m.forgot > v.at) && !m.is(retainsTooOld) {
+	_, owner, _, _, _ := s.Parts()
+	pruned := m.forgot > v.at && (m.status(owner) != core.Active || m.is(pruneEndsProtection))
+	if (hides && x < m.answered || pruned) && !m.is(retainsTooOld) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	return m.guard(s), nil
@@ -589,7 +608,13 @@ func (m *manager) required() core.Xid {
 	if m.is(oldestActiveDecides) {
 		return h
 	}
-	for v := range maps.Values(m.guards) {
+	protected := slices.Collect(maps.Values(m.guards))
+	for _, t := range m.listed {
+		if t.first != nil && t.status == core.Active && !m.is(snapshotsUnprotected) {
+			protected = append(protected, t.first)
+		}
+	}
+	for _, v := range protected {
 		if x, ok := m.hiddenBy(v); ok {
 			if m.is(boundary) {
 				x = min(x+1, m.next)

@@ -104,12 +104,21 @@ func (m *Manager) advance(x core.Xid, csn uint64) {
 	} else {
 		m.announced.Store(maxCSN)
 	}
-	floor := min(maxCSN, m.snapshots.Read().guards.Since())
-	m.dbMutex.Unlock()
-	m.lost.Write().firstSnapshot = m.first.Load()
-	m.old.setFloor(floor, m.lost.Write())
-	m.maxEvictedCSN.Store(maxCSN)
-	m.maxEvictedXid.Store(maxXid)
+	if fault.On == "commitcache/evicts-under-owner" {
+		floor := min(maxCSN, m.snapshots.Read().guards.Since())
+		m.dbMutex.Unlock()
+		m.lost.Write().firstSnapshot = m.first.Load()
+		m.old.setFloor(floor, m.lost.Write())
+		m.maxEvictedCSN.Store(maxCSN)
+		m.maxEvictedXid.Store(maxXid)
+	} else {
+		floor := min(maxCSN, m.snapshots.Read().guards.Since(), m.book.OwnedSince())
+		m.dbMutex.Unlock()
+		m.lost.Write().firstSnapshot = m.first.Load()
+		m.old.setFloor(floor, m.lost.Write())
+		m.maxEvictedCSN.Store(maxCSN)
+		m.maxEvictedXid.Store(maxXid)
+	}
 }
 
 func (m *Manager) lockBoth() {
@@ -149,12 +158,12 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 	if fault.On == "commitcache/gap-not-hidden" {
 		allocated := limit
 		for end := min(allocated, from+m.longWalk()); from < end; from++ {
-			if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
+			if m.finishedBy(from, g.At()) == no && !m.book.HasAborted(from) {
 				return from
 			}
 		}
 		for _, x := range m.finishedAfter(g.At(), from, allocated) {
-			if m.book.Outcome(x) == core.Committed {
+			if !m.book.HasAborted(x) {
 				return x
 			}
 		}
@@ -162,19 +171,19 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 	} else {
 		allocated := min(limit, g.bound)
 		for end := min(allocated, from+m.longWalk()); from < end; from++ {
-			if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
+			if m.finishedBy(from, g.At()) == no && !m.book.HasAborted(from) {
 				return from
 			}
 		}
 		if fault.On == "commitcache/walk-ends-at-gap" {
 			for _, x := range m.finishedAfter(g.At(), from, from) {
-				if m.book.Outcome(x) == core.Committed {
+				if !m.book.HasAborted(x) {
 					return x
 				}
 			}
 		} else {
 			for _, x := range m.finishedAfter(g.At(), from, allocated) {
-				if m.book.Outcome(x) == core.Committed {
+				if !m.book.HasAborted(x) {
 					return x
 				}
 			}
@@ -191,7 +200,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	m.lockBoth()
 	defer m.unlockBoth()
 	candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
-	if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
+	if at < m.lost.Read().maxCSN || m.book.TooOld(s, candidate) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	m.old.setFloor(min(at, m.old.state.Read().floor), m.lost.Write())
@@ -250,7 +259,7 @@ func New() *Manager {
 func With(o Options) *Manager {
 	m := &Manager{cache: newCache(cmp.Or(o.Entries, 1<<16))}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.prepared.below}, o.Serializable)
-	m.book.Init(&m.commitQueue, m.status)
+	m.book.Init(&m.commitQueue, m.status, m.oldestOwned)
 	m.step = uint64(len(m.cache) / ledger.EvictionSteps)
 	m.nextXid.Store(1)
 	m.oldestAborted.Store(uint64(noXid))
@@ -646,12 +655,12 @@ func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
 func (m *Manager) OldestCSN() uint64 {
 	m.dbMutex.Lock()
 	if fault.On == "commitcache/oldest-csn-clock-last" {
-		since := m.snapshots.Read().guards.Since()
+		since := min(m.snapshots.Read().guards.Since(), m.book.OwnedSince())
 		m.dbMutex.Unlock()
 		return min(m.published.Load(), since)
 	} else {
 		defer m.dbMutex.Unlock()
-		return min(m.published.Load(), m.snapshots.Read().guards.Since())
+		return min(m.published.Load(), m.snapshots.Read().guards.Since(), m.book.OwnedSince())
 	}
 }
 
@@ -665,19 +674,22 @@ func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
 		for _, g := range m.snapshots.Read().guards.All() {
 			csns = append(csns, g.At)
 		}
+		owned := m.book.OwnedSince()
 		m.dbMutex.Unlock()
+		return csns, min(m.published.Load(), owned)
 	} else {
 		defer m.dbMutex.Unlock()
 		for _, g := range m.snapshots.Read().guards.All() {
 			csns = append(csns, g.At)
 		}
+		return csns, min(m.published.Load(), m.book.OwnedSince())
 	}
-	return csns, m.published.Load()
 }
 
 type snapshotList struct {
 	guards ledger.Guards[*guard]
 	spare  []*guard
+	owners ledger.Owners[guard]
 }
 
 type guard struct {
@@ -694,6 +706,19 @@ func (m *Manager) Collapses() bool {
 
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	minUncommitted := m.prepared.oldest(m.PeekNext())
+	if self != core.None {
+		at := m.lockAndCapture(&s, self, minUncommitted)
+		if fault.On == "commitcache/owner-in-two-holds" {
+			m.dbMutex.Unlock()
+			m.dbMutex.Lock()
+		}
+		if _, owner, _, _, _ := s.Parts(); owner != core.None {
+			first := guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: minUncommitted, bound: s.Bound()}
+			m.snapshots.Write().owners.Add(owner, at, first, m.isActive)
+		}
+		m.dbMutex.Unlock()
+		return s
+	}
 	if _, ok := m.capture(&s, self, minUncommitted); !ok {
 		m.commitQueue.Lock()
 		m.capture(&s, self, minUncommitted)
@@ -704,17 +729,33 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	minUncommitted := m.prepared.oldest(m.PeekNext())
-	m.dbMutex.Lock()
-	at, ok := m.capture(&g.Snapshot, self, minUncommitted)
-	if !ok {
-		m.dbMutex.Unlock()
-		m.lockBoth()
-		at, _ = m.capture(&g.Snapshot, self, minUncommitted)
-		m.commitQueue.Unlock()
-	}
+	at := m.lockAndCapture(&g.Snapshot, self, minUncommitted)
 	m.register(&g, minUncommitted, at)
 	m.dbMutex.Unlock()
 	return g
+}
+
+func (m *Manager) lockAndCapture(s *core.Snapshot, self, minUncommitted core.Xid) uint64 {
+	m.dbMutex.Lock()
+	at, ok := m.capture(s, self, minUncommitted)
+	if !ok {
+		m.dbMutex.Unlock()
+		m.lockBoth()
+		at, _ = m.capture(s, self, minUncommitted)
+		m.commitQueue.Unlock()
+	}
+	return at
+}
+
+func (m *Manager) isActive(x core.Xid) bool {
+	return m.finishedBy(x, m.published.Load()) == no
+}
+
+func (m *Manager) oldestOwned() contract.Reader {
+	if o := m.snapshots.Write().owners.Oldest(m.isActive); o != nil {
+		return &o.State
+	}
+	return nil
 }
 
 func (m *Manager) capture(s *core.Snapshot, self, minUncommitted core.Xid) (at uint64, ok bool) {
@@ -888,4 +929,4 @@ func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err e
 	return core.NewXidSet(slices.Concat(set, prepared, m.finishedAfter(at, end, high))...), nil
 }
 
-const Edits = 0x605fda5ec45a0365
+const Edits = 0x136e7e2810d3da2e

@@ -29,6 +29,7 @@ type Book struct {
 	_        Pad
 	lock     Locker
 	status   func(core.Xid) core.Status
+	owned    func() Reader
 	awaited  sync.Cell[uint64]
 	index    [1]ledger.Index
 	_        Pad
@@ -49,8 +50,8 @@ type Locker interface {
 	Unlock()
 }
 
-func (b *Book) Init(lock Locker, status func(core.Xid) core.Status) {
-	b.lock, b.status = lock, status
+func (b *Book) Init(lock Locker, status func(core.Xid) core.Status, owned func() Reader) {
+	b.lock, b.status, b.owned = lock, status, owned
 	b.state.Write().aborts = ledger.NewAborts(ledger.Class{}, &b.index[0])
 }
 
@@ -65,8 +66,12 @@ func (b *Book) Outcome(x core.Xid) core.Status {
 	return core.Committed
 }
 
+func (b *Book) HasAborted(x core.Xid) bool {
+	return b.state.Read().aborts.Has(x)
+}
+
 func (b *Book) FirstCommitted(from, limit core.Xid) core.Xid {
-	for from < limit && b.Outcome(from) == core.Aborted {
+	for from < limit && b.HasAborted(from) {
 		from = b.state.Read().aborts.Skip(from)
 	}
 	return min(from, limit)
@@ -110,6 +115,12 @@ func (b *Book) Horizon(oldestActive core.Xid, oldest Reader) core.Xid {
 		limit = min(limit, x)
 	}
 	h, last := limit, b.answered.Load()
+	if owned := b.owned(); owned != nil && (oldest == nil || owned.At() < oldest.At()) {
+		if fault.On == "contract/owners-ignored" {
+		} else {
+			oldest = owned
+		}
+	}
 	if oldest != nil {
 		h = oldest.FirstHidden(core.Xid(last), h)
 	}
@@ -123,7 +134,17 @@ func (b *Book) Horizon(oldestActive core.Xid, oldest Reader) core.Xid {
 	}
 }
 
-func (b *Book) TooOld(r Reader) bool {
+func (b *Book) OwnedSince() uint64 {
+	if owned := b.owned(); owned != nil {
+		return owned.At()
+	}
+	return NoGuard
+}
+
+func (b *Book) TooOld(s core.Snapshot, r Reader) bool {
+	if _, owner, _, _, _ := s.Parts(); b.status(owner) == core.Active && b.OwnedSince() <= r.At() {
+		return false
+	}
 	h := core.Xid(b.answered.Load())
 	return b.state.Read().forgot > r.At() || r.FirstHidden(core.None, h) < h
 }
@@ -142,21 +163,35 @@ func (b *Book) Awaits(at uint64) bool {
 }
 
 func (b *Book) Settle(oldest uint64) (forgotten int) {
-	s := b.state.Write()
-	if ready := s.deferred.Take(oldest); len(ready) > 0 {
-		if fault.On == "contract/pinned-forgotten" {
-			forgotten = s.aborts.Forget(ready, s.now+1, &ledger.Pins{}, oldest != NoGuard)
-		} else {
-			forgotten = s.aborts.Forget(ready, s.now+1, &s.pins, oldest != NoGuard)
+	if fault.On == "contract/forgotten-under-owner" {
+		s, protected := b.state.Write(), oldest
+		if ready := s.deferred.Take(oldest); len(ready) > 0 {
+			forgotten = s.aborts.Forget(ready, s.now+1, &s.pins, protected != NoGuard)
 		}
+		if forgotten > 0 {
+			s.now++
+			s.forgot = s.now
+			*b.awaited.Write() = s.now
+		}
+		s.aborts.Drop(protected)
+		return forgotten
+	} else {
+		s, protected := b.state.Write(), min(oldest, b.OwnedSince())
+		if ready := s.deferred.Take(oldest); len(ready) > 0 {
+			if fault.On == "contract/pinned-forgotten" {
+				forgotten = s.aborts.Forget(ready, s.now+1, &ledger.Pins{}, protected != NoGuard)
+			} else {
+				forgotten = s.aborts.Forget(ready, s.now+1, &s.pins, protected != NoGuard)
+			}
+		}
+		if forgotten > 0 {
+			s.now++
+			s.forgot = s.now
+			*b.awaited.Write() = s.now
+		}
+		s.aborts.Drop(protected)
+		return forgotten
 	}
-	if forgotten > 0 {
-		s.now++
-		s.forgot = s.now
-		*b.awaited.Write() = s.now
-	}
-	s.aborts.Drop(oldest)
-	return forgotten
 }
 
 const MaxConnections = 1024
@@ -413,7 +448,7 @@ func (c *Copy) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []boo
 func (c *Copy) FirstHidden(from, limit core.Xid) core.Xid {
 	b := c.older.book
 	for x := range c.listed(c.older.covering(from, limit)) {
-		if from <= x && x < limit && b.Outcome(x) == core.Committed {
+		if from <= x && x < limit && !b.HasAborted(x) {
 			limit = x
 			if c.older.order == Sorted && x <= c.older.max {
 				break
@@ -826,4 +861,4 @@ func (s *Session) Shut() {
 	s.xid, s.closed = core.None, true
 }
 
-const Edits = 0x409aa74618f64c65
+const Edits = 0x4206f37f3655006f

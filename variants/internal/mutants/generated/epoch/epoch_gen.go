@@ -485,7 +485,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "outcomes-held", Gauge: true, Value: usage.Bitmaps, Meaning: "segments that are reduced to a bitmap of their aborts, at one bit per xid"},
 		{Name: "spares", Gauge: true, Value: usage.Spares, Meaning: "arrays that wait to be reused"},
 		{Name: "gaps", Gauge: true, Value: usage.Gaps, Meaning: "ranges of xids that ObserveCommitted has skipped; each lookup of an active xid searches them"},
-		{Name: "guard-slots", Gauge: true, Value: uint64(m.guards.Len()), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
+		{Name: "guard-slots", Gauge: true, Value: uint64(m.guards.Len() + m.guards.Owners().Len()), Meaning: "slots for guards and for the snapshots of transactions: each table doubles when it is crowded, and shrinks when less than an eighth is held"},
 		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids allocated above the last result of OldestActive"},
 		{Name: "horizon-lag", Gauge: true, Value: lag(core.Xid(m.horizon.Load())), Meaning: "xids allocated above the last computed horizon, or all xids if none was computed"},
 		{Name: "settled-lag", Gauge: true, Value: lag(d.Settled()), Meaning: "xids above the point below which all have committed; only these can need a lookup in the log"},
@@ -934,6 +934,7 @@ type Manager struct {
 	guards      guards.Table
 	maintenance sync.Mutex
 	gapsLeft    sync.Cell[uint64]
+	sealed      sync.Cell[core.Xid]
 	turns       backoff.Turns
 }
 
@@ -1103,6 +1104,92 @@ const (
 
 func (c Clock) String() string {
 	return [...]string{"logical", "hardware"}[c]
+}
+
+func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid) {
+	owners := m.guards.Owners()
+	if owners == nil {
+		owners = m.guards.OpenOwners(m.finished)
+	}
+	place := owners.Place()
+	s, segment := place.Slot(), m.log.Current().Segment(self)
+	if fault.On == "epoch/owner-looks-after-capture" {
+		d, owner, low, xmax, csn := m.snapshotParts(self)
+		if s.Owner() == self {
+			core.SetSnapshot(snap, d, owner, low, xmax, csn)
+			return
+		}
+		last := s.Owner()
+		if last == self || segment.IsOwner(self) {
+			d, owner, low, xmax, csn := m.snapshotParts(self)
+			core.SetSnapshot(snap, d, owner, low, xmax, csn)
+			return
+		}
+		if last < self {
+			if claim, ok := s.Abandoned(); ok {
+				d, owner, low, xmax, csn := m.snapshotParts(self)
+				if owner == core.None || s.Own(claim, csn, owner) {
+					core.SetSnapshot(snap, d, owner, low, xmax, csn)
+					return
+				}
+			}
+		}
+		if last < self && s.TryClaim() {
+			m.own(snap, self, s)
+		} else if m.own(snap, self, owners.Search(place)) {
+			segment.NoteOwner(self)
+		}
+	} else {
+		last := s.Owner()
+		if last == self || segment.IsOwner(self) {
+			d, owner, low, xmax, csn := m.snapshotParts(self)
+			if fault.On == "epoch/owner-slot-overwritten" {
+				if claim, _ := s.Abandoned(); last == self && owner == self {
+					s.Own(claim, csn, owner)
+				}
+			}
+			core.SetSnapshot(snap, d, owner, low, xmax, csn)
+			return
+		}
+		if last < self {
+			if claim, ok := s.Abandoned(); ok {
+				d, owner, low, xmax, csn := m.snapshotParts(self)
+				if owner == core.None || s.Own(claim, csn, owner) {
+					core.SetSnapshot(snap, d, owner, low, xmax, csn)
+					return
+				}
+			}
+		}
+		if last < self && s.TryClaim() {
+			m.own(snap, self, s)
+		} else if fault.On == "epoch/unborn-owner-named" && (m.own(snap, self, owners.Search(place)) || true) ||
+			fault.On != "epoch/unborn-owner-named" && (m.own(snap, self, owners.Search(place))) {
+			segment.NoteOwner(self)
+		}
+	}
+}
+
+func (m *Manager) own(snap *core.Snapshot, self core.Xid, s *guards.Slot) bool {
+	for claim := uint64(guards.Claimed); ; claim = s.Claim() {
+		d, owner, low, xmax, csn := m.snapshotParts(self)
+		if core.SetSnapshot(snap, d, owner, low, xmax, csn); owner == core.None {
+			s.Unclaim()
+			return false
+		}
+		if s.Own(claim, csn, owner) {
+			return true
+		}
+	}
+}
+
+func (m *Manager) finished(x core.Xid, csn uint64) bool {
+	if s := m.log.Cached(x); s.Has(x) {
+		if w := status.Word(m.log.Cell(s, x).Load()); w.CSN() > csn && !w.Unfinished() {
+			return true
+		}
+	}
+	_, _, w := m.log.Load(x)
+	return !w.Unfinished() && m.clock.Now() > csn
 }
 
 func (m *Manager) Pin(x core.Xid) error {
@@ -1411,10 +1498,31 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 			m.log.Compact(&m.guards)
 			*left = m.log.Current().Gaps()
 		}
-	} else if s := m.Status(x); s != core.Committed {
+	} else if s := m.commitReserved(x); s != core.Committed {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
 	}
+	if sealed := m.sealed.Write(); *sealed <= x && !m.Ordered() {
+		if fault.On == "epoch/replay-leaves-reserved" {
+		} else {
+			m.log.SealBelow(max(*sealed, m.scanned()), x)
+		}
+		*sealed = x + 1
+	}
 	return nil
+}
+
+func (m *Manager) commitReserved(x core.Xid) core.Status {
+	for {
+		if s := m.Status(x); s != core.Reserved {
+			return s
+		}
+		m.log.Extend(x)
+		if fault.On == "epoch/replay-seals-reserved" {
+			m.log.SealBelow(x, x+1)
+		} else {
+			m.take(x, status.Committed)
+		}
+	}
 }
 
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
@@ -1479,7 +1587,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 }
 
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
-	view, _, _, _, csn := snap.Parts()
+	view, owner, _, _, csn := snap.Parts()
 	if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
 		return core.Guard{}, core.ErrForeign
 	}
@@ -1488,7 +1596,8 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	if fault.On == "epoch/horizon-checked-early" {
 		passed := m.passed.Load() > csn
 		grant := m.guards.Request(csn)
-		if passed || !m.touchDirectory(grant, csn) {
+		protected := m.Status(owner) == core.Active && m.guards.OldestOwned(0) <= csn
+		if passed || !m.touchDirectory(grant, csn, protected) {
 			grant.Refuse()
 			m.tally.Add(counter.TooOld, 1)
 			return core.Guard{}, core.ErrTooOld
@@ -1496,23 +1605,42 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		return grant.Guard(snap), nil
 	} else {
 		grant := m.guards.Request(csn)
-		if m.passed.Load() > csn || !m.touchDirectory(grant, csn) {
-			if fault.On == "epoch/slot-leaked" {
-			} else {
+		if fault.On == "epoch/owned-too-old" {
+			protected := false
+			if m.passed.Load() > csn || !m.touchDirectory(grant, csn, protected) {
 				grant.Refuse()
+				m.tally.Add(counter.TooOld, 1)
+				return core.Guard{}, core.ErrTooOld
 			}
-			m.tally.Add(counter.TooOld, 1)
-			return core.Guard{}, core.ErrTooOld
+			return grant.Guard(snap), nil
+		} else if fault.On == "epoch/finished-owner-vouches" {
+			protected := owner != core.None
+			if m.passed.Load() > csn || !m.touchDirectory(grant, csn, protected) {
+				grant.Refuse()
+				m.tally.Add(counter.TooOld, 1)
+				return core.Guard{}, core.ErrTooOld
+			}
+			return grant.Guard(snap), nil
+		} else {
+			protected := m.Status(owner) == core.Active && m.guards.OldestOwned(0) <= csn
+			if m.passed.Load() > csn || !m.touchDirectory(grant, csn, protected) {
+				if fault.On == "epoch/slot-leaked" {
+				} else {
+					grant.Refuse()
+				}
+				m.tally.Add(counter.TooOld, 1)
+				return core.Guard{}, core.ErrTooOld
+			}
+			return grant.Guard(snap), nil
 		}
-		return grant.Guard(snap), nil
 	}
 }
 
-func (m *Manager) touchDirectory(grant guards.Grant, csn uint64) bool {
+func (m *Manager) touchDirectory(grant guards.Grant, csn uint64, protected bool) bool {
 	for {
 		if fault.On == "epoch/grant-passes-pending" {
 			d := m.log.Current()
-			if d.Dropped() > csn || m.log.PrunedSince(csn) {
+			if d.Dropped() > csn || !protected && m.log.PrunedSince(csn) {
 				return false
 			}
 			next := *d.Prunes()
@@ -1522,8 +1650,8 @@ func (m *Manager) touchDirectory(grant guards.Grant, csn uint64) bool {
 			}
 		} else {
 			d := m.afterDeferredPrune()
-			if fault.On == "epoch/retains-collapsed" && (m.log.PrunedSince(csn)) ||
-				fault.On != "epoch/retains-collapsed" && (d.Dropped() > csn || m.log.PrunedSince(csn)) {
+			if fault.On == "epoch/retains-collapsed" && (!protected && m.log.PrunedSince(csn)) ||
+				fault.On != "epoch/retains-collapsed" && (d.Dropped() > csn || !protected && m.log.PrunedSince(csn)) {
 				return false
 			}
 			next := *d.Prunes()
@@ -1849,19 +1977,14 @@ func (s *session) Close() {
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	fast := self == core.None
-	if !fast {
-		s := m.log.Cached(self)
-		if fault.On == "epoch/fast-snapshot-any-owner" {
-			fast = s.Has(self)
-		} else {
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
+	if self != core.None {
+		m.ownedSnapshot(&snap, self)
+		return snap
 	}
 	if fault.On == "epoch/tsc-reads-early" {
 		csn := m.clock.Capture()
 		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+		if xmax := max(next.Xid(), 1); xmax < m.log.Low.Due() && !d.GapPending() {
 			low := m.log.Low.Load()
 			if m.log.Current() == d && m.xids.Load() == next {
 				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
@@ -1878,8 +2001,8 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			defer m.maintenance.Unlock()
 		}
 		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fault.On == "epoch/fast-snapshot-ignores-gap" && (fast && xmax < m.log.Low.Due()) ||
-			fault.On != "epoch/fast-snapshot-ignores-gap" && (fast && xmax < m.log.Low.Due() && !d.GapPending()) {
+		if xmax := max(next.Xid(), 1); fault.On == "epoch/fast-snapshot-ignores-gap" && (xmax < m.log.Low.Due()) ||
+			fault.On != "epoch/fast-snapshot-ignores-gap" && (xmax < m.log.Low.Due() && !d.GapPending()) {
 			low := m.log.Low.Load()
 			if fault.On == "epoch/tsc-reads-late" {
 				if m.log.Current() == d && m.xids.Load() == next {
@@ -2145,4 +2268,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0xae0d1d92a5a4192f
+const Edits = 0x86e7f809c1df90a3

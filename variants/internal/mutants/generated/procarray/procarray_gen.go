@@ -18,6 +18,7 @@ import (
 
 type array struct {
 	xids  []atomic.Uint64
+	xmins []atomic.Pointer[contract.Copy]
 	hints []int32
 }
 
@@ -27,20 +28,27 @@ func (a *array) hint(x core.Xid) *int32 {
 	return &a.hints[int(x)&(len(a.hints)-1)]
 }
 
-func (a *array) find(x core.Xid) *atomic.Uint64 {
+func (a *array) find(x core.Xid) int {
 	if x == core.None {
-		return nil
+		return -1
 	}
 	xids := a.xids
-	if slot := &xids[*a.hint(x)]; slot.Load() == uint64(x) {
-		return slot
+	if i := int(*a.hint(x)); xids[i].Load() == uint64(x) {
+		return i
 	}
 	for i := len(xids) - 1; i >= 0; i-- {
 		if xids[i].Load() == uint64(x) {
-			return &xids[i]
+			return i
 		}
 	}
-	return nil
+	return -1
+}
+
+func (a *array) vacate(slot int) {
+	if a.xmins[slot].Load() != nil {
+		a.xmins[slot].Store(nil)
+	}
+	a.xids[slot].Store(free)
 }
 
 func (a *array) collect(xip []core.Xid, xmax core.Xid) (n int) {
@@ -76,11 +84,12 @@ func (a *array) extend(x core.Xid) *atomic.Uint64 {
 
 func (a *array) compact(running int) {
 	size := contract.PowerOfTwo(max(running+running/2, ledger.FirstRoom))
-	old, n := a.xids, 0
-	a.xids, a.hints = make([]atomic.Uint64, size), make([]int32, size)
+	old, xmins, n := a.xids, a.xmins, 0
+	a.xids, a.xmins, a.hints = make([]atomic.Uint64, size), make([]atomic.Pointer[contract.Copy], size), make([]int32, size)
 	for i := range old {
 		if x := old[i].Load(); x != free {
 			a.xids[n].Store(x)
+			a.xmins[n].Store(xmins[i].Load())
 			*a.hint(core.Xid(x)) = int32(n)
 			n++
 		}
@@ -104,10 +113,11 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 	if err != nil {
 		return 0, err
 	}
-	slot.Store(free)
+	a := m.array.Read()
+	a.vacate(slot)
 	xmax := max(*m.xmax.Read(), f.Xid+1)
 	for _, x := range f.Subs {
-		m.array.Read().find(x).Store(free)
+		a.vacate(a.find(x))
 		xmax = max(xmax, x+1)
 	}
 	*m.xmax.Write() = xmax
@@ -272,7 +282,7 @@ func New() *Manager {
 func With(o Options) *Manager {
 	m := &Manager{idleSlots: cmp.Or(o.IdleSlots, 16)}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
-	m.book.Init(&m.procArrayLock, m.status)
+	m.book.Init(&m.procArrayLock, m.status, m.oldestOwned)
 	m.connections.Init(o.Connections)
 	m.array.Write().compact(0)
 	m.nextXid.Store(1)
@@ -339,14 +349,14 @@ func (m *Manager) status(x core.Xid) core.Status {
 	return status
 }
 
-func (m *Manager) locate(x core.Xid) (*atomic.Uint64, core.Status) {
+func (m *Manager) locate(x core.Xid) (int, core.Status) {
 	if x >= *m.xmax.Read() && x >= m.PeekNext() {
-		return nil, core.Unallocated
+		return -1, core.Unallocated
 	}
-	if slot := m.array.Read().find(x); slot != nil {
+	if slot := m.array.Read().find(x); slot >= 0 {
 		return slot, core.Active
 	}
-	return nil, m.book.Outcome(x)
+	return -1, m.book.Outcome(x)
 }
 
 func (m *Manager) OldestActive() (core.Xid, bool) {
@@ -419,7 +429,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (g core.Guard, err error) {
 		m.procArrayLock.Lock()
 		defer m.procArrayLock.Unlock()
 	}
-	if m.book.TooOld(data) {
+	if m.book.TooOld(s, data) {
 		return g, core.ErrTooOld
 	}
 	g.Snapshot = s
@@ -726,13 +736,37 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	c := m.connections.Acquire()
 	m.procArrayLock.RLock()
 	data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
+	data.Fill(&s, self, next)
+	if fault.On == "procarray/owner-in-two-holds" {
+		m.procArrayLock.RUnlock()
+		m.procArrayLock.RLock()
+		if m.status(self) != core.Active {
+			data.Fill(&s, core.None, next)
+		}
+	}
+	if _, owner, _, _, _ := s.Parts(); owner != core.None {
+		a := m.array.Read()
+		if xmin := &a.xmins[a.find(owner)]; fault.On == "procarray/xmin-replaced" && (true) ||
+			fault.On != "procarray/xmin-replaced" && (xmin.Load() == nil) {
+			xmin.Store(data)
+		}
+	}
 	m.procArrayLock.RUnlock()
 	if fault.On == "procarray/bound-after-unlock" {
 		next = m.PeekNext()
 	}
 	c.Unlock()
-	data.Fill(&s, self, next)
 	return s
+}
+
+func (m *Manager) oldestOwned() (oldest contract.Reader) {
+	a, at := m.array.Read(), contract.NoGuard
+	for i := range a.xids {
+		if xmin := a.xmins[i].Load(); xmin != nil && xmin.At() < at {
+			oldest, at = xmin, xmin.At()
+		}
+	}
+	return oldest
 }
 
 func (m *Manager) snapshotData(l *cache) *contract.Copy {
@@ -749,4 +783,4 @@ func (m *Manager) snapshotData(l *cache) *contract.Copy {
 	return l.last
 }
 
-const Edits = 0xe894129fa727cdae
+const Edits = 0xbe8b970dec60f928

@@ -156,6 +156,7 @@ type Manager struct {
 	mutex              sync.Mutex
 	ids                sync.Cell[[]core.Xid]
 	views              sync.Cell[ledger.Guards[*view]]
+	owners             sync.Cell[ledger.Owners[*contract.Copy]]
 	book               contract.Book
 }
 
@@ -174,7 +175,7 @@ func New() *Manager {
 func With(o Options) *Manager {
 	m := &Manager{shards: make([]shard, contract.PowerOfTwo(cmp.Or(o.Shards, 256)))}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
-	m.book.Init(&m.mutex, m.status)
+	m.book.Init(&m.mutex, m.status, m.oldestOwned)
 	m.connections.Init(o.Connections)
 	for i := range m.shards {
 		*m.shards[i].active.Write() = m.shards[i].inline[:0]
@@ -232,6 +233,7 @@ func (m *Manager) erase(f *contract.Finish) (uint64, error) {
 		i, _ = m.locate(sub)
 		remove(ids, i)
 	}
+	m.owners.Write().Trim(len(*ids), m.isActive)
 	if ledger.Oversized(len(*ids), cap(*ids)) {
 		m.shrink()
 	}
@@ -282,6 +284,11 @@ func (m *Manager) status(x core.Xid) core.Status {
 	return status
 }
 
+func (m *Manager) isActive(x core.Xid) bool {
+	_, found := ledger.Find(*m.ids.Read(), x)
+	return found
+}
+
 func (m *Manager) locate(x core.Xid) (int, core.Status) {
 	if i, found := ledger.Find(*m.ids.Read(), x); found {
 		return i, core.Active
@@ -322,6 +329,13 @@ func (m *Manager) oldestReader() contract.Reader {
 		if !m.retire(e.State) {
 			return e.State.ids
 		}
+	}
+	return nil
+}
+
+func (m *Manager) oldestOwned() contract.Reader {
+	if o := m.owners.Write().Oldest(m.isActive); o != nil {
+		return o.State
 	}
 	return nil
 }
@@ -407,15 +421,16 @@ func (*Manager) CommitCSN(s core.Session, x core.Xid) uint64 {
 func (m *Manager) OldestCSN() uint64 {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
+	owned := m.book.OwnedSince()
 	if fault.On == "readview/oldest-csn-unclaimed" {
 		if e := m.views.Read().Oldest(); e != nil && e.State.client != nil && e.State.client.state.Load() == closed {
 			return m.book.Now()
 		}
 	}
 	if oldest := m.oldestReader(); oldest != nil {
-		return oldest.At()
+		return min(oldest.At(), owned)
 	}
-	return m.book.Now()
+	return min(m.book.Now(), owned)
 }
 
 func (m *Manager) Lists(outer core.GuardLister) bool {
@@ -437,7 +452,7 @@ func (m *Manager) GuardCSNs() (csns []uint64, from uint64) {
 			}
 		}
 	}
-	return csns, m.book.Now()
+	return csns, min(m.book.Now(), m.book.OwnedSince())
 }
 
 func (m *Manager) enlist() uint64 {
@@ -526,6 +541,13 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	if !m.reusable(v, self) || v.ids.Xmax() != m.PeekNext() {
 		m.mutex.Lock()
 		m.prepare(v, &c.State.Write().copier)
+		if fault.On == "readview/owner-in-two-holds" {
+			m.mutex.Unlock()
+			m.mutex.Lock()
+		}
+		if self != core.None && m.isActive(self) {
+			m.owners.Write().Add(self, v.ids.At(), v.ids, m.isActive)
+		}
 		m.mutex.Unlock()
 	}
 	v.ids.Fill(&s, self, v.ids.Xmax())
@@ -563,7 +585,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	v, g := m.closedView(c), core.Guard{Snapshot: s}
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	if m.book.TooOld(ids) {
+	if m.book.TooOld(s, ids) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	v.place(ids)
@@ -673,4 +695,4 @@ func (v *view) close() {
 	s.closed = append(s.closed, v)
 }
 
-const Edits = 0xe9bd9e09fb18cc93
+const Edits = 0x17e8c1ecd0ae6590

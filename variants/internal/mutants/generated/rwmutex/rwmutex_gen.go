@@ -67,6 +67,7 @@ type state struct {
 	active   ledger.Ascending
 	guards   ledger.Guards[walk]
 	spares   ledger.Spares[walk]
+	owners   ledger.Owners[walk]
 	aborts   ledger.Aborts
 	pins     ledger.Pins
 	answered core.Xid
@@ -145,6 +146,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		return core.FinishError("commit", x, s.status(x))
 	}
 	m.dropBigCopy(s)
+	s.trimOwners()
 	s.now++
 	s.check(x)
 	return nil
@@ -165,6 +167,7 @@ func (m *Manager) rollback(x core.Xid) error {
 		return core.FinishError("rollback", x, s.status(x))
 	}
 	m.dropBigCopy(s)
+	s.trimOwners()
 	s.check(x)
 	if fault.On == "rwmutex/rollback-at-same-instant" {
 	} else {
@@ -237,6 +240,7 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 			return refusal
 		}
 	}
+	s.trimOwners()
 	s.now++
 	return nil
 }
@@ -414,14 +418,14 @@ func (w *walk) floor(s *state, from, limit core.Xid) core.Xid {
 
 func (s *state) passes(x core.Xid) bool {
 	ok := s.aborts.Has(x)
-	if invariants.Enabled && (s.active.Has(x) || ok && !s.aborts.Aborted(x)) {
-		panic("rwmutex: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
+	if invariants.Enabled && s.active.Has(x) {
+		panic("rwmutex: the xid at which a snapshot holds the horizon is active")
 	}
 	return ok
 }
 
-func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
-	v, _, low, high, at := snap.Parts()
+func walkOf(snap *core.Snapshot) walk {
+	v, _, low, high, _ := snap.Parts()
 	w := walk{rest: low}
 	switch v := v.(type) {
 	case *view:
@@ -431,6 +435,12 @@ func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
 	case *idle:
 		w.m, w.rest = (*Manager)(v), high
 	}
+	return w
+}
+
+func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
+	_, _, _, _, at := snap.Parts()
+	w := walkOf(&snap)
 	if w.m != m {
 		return nil
 	}
@@ -458,9 +468,10 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s, g := m.state.Write(), m.guarding(snap)
-	switch {
+	switch _, owner, _, _, _ := snap.Parts(); {
 	case g == nil:
 		return core.Guard{}, core.ErrForeign
+	case s.active.Has(owner) && s.owners.Since(s.active.Has) <= g.At:
 	case s.forgot > g.At || s.passed(g):
 		return core.Guard{}, core.ErrTooOld
 	}
@@ -504,8 +515,14 @@ func (g *guard) release(token uint64) bool {
 	if ready := s.deferred.Take(since); len(ready) > 0 {
 		s.forget(ready)
 	}
-	s.aborts.Drop(since)
+	if s.aborts.Stale() {
+		s.aborts.Drop(s.protectedSince())
+	}
 	return true
+}
+
+func (s *state) protectedSince() uint64 {
+	return min(s.guards.Since(), s.owners.Since(s.active.Has))
 }
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
@@ -531,7 +548,10 @@ func (s *state) answer() core.Xid {
 	if x, ok := s.pins.Oldest(); ok {
 		h = min(h, x)
 	}
-	if g := s.guards.Oldest(); g != nil {
+	if o := s.owners.Oldest(s.active.Has); fault.On == "rwmutex/guard-hides-owner" && (o != nil && s.guards.Oldest() == nil) ||
+		fault.On != "rwmutex/guard-hides-owner" && (o != nil && o.At < s.guards.Since()) {
+		h = o.State.floor(s, s.answered, h)
+	} else if g := s.guards.Oldest(); g != nil {
 		h = g.State.floor(s, s.answered, h)
 	}
 	s.answered = max(s.answered, h)
@@ -554,11 +574,23 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 
 func (s *state) forget(prunes []ledger.Prune) int {
 	s.now++
-	n := s.aborts.Forget(prunes, s.now, &s.pins, s.guards.Oldest() != nil)
-	if n > 0 {
-		s.forgot = s.now
+	if fault.On == "rwmutex/forgotten-under-owner" {
+		since := s.guards.Since()
+		s.aborts.Drop(since)
+		n := s.aborts.Forget(prunes, s.now, &s.pins, since < s.now)
+		if n > 0 {
+			s.forgot = s.now
+		}
+		return n
+	} else {
+		since := s.protectedSince()
+		s.aborts.Drop(since)
+		n := s.aborts.Forget(prunes, s.now, &s.pins, since < s.now)
+		if n > 0 {
+			s.forgot = s.now
+		}
+		return n
 	}
-	return n
 }
 
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
@@ -638,10 +670,39 @@ func (g *held) Release(token uint64) bool {
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	m.mu.RLock()
-	m.captureInto(&snap, m.state.Read(), self)
-	m.mu.RUnlock()
-	return snap
+	if self == core.None {
+		m.mu.RLock()
+		m.captureInto(&snap, m.state.Read(), self)
+		m.mu.RUnlock()
+		return snap
+	}
+	if fault.On == "rwmutex/owner-under-read-lock" {
+		m.mu.RLock()
+		m.captureInto(&snap, m.state.Read(), self)
+		m.mu.RUnlock()
+		m.mu.Lock()
+		s := m.state.Write()
+		if _, owner, _, _, _ := snap.Parts(); owner != core.None {
+			s.owners.Add(owner, s.now, walkOf(&snap), s.active.Has)
+		}
+		m.mu.Unlock()
+		return snap
+	} else {
+		m.mu.Lock()
+		s := m.state.Write()
+		m.captureInto(&snap, s, self)
+		if _, owner, _, _, _ := snap.Parts(); owner != core.None {
+			s.owners.Add(owner, s.now, walkOf(&snap), s.active.Has)
+		}
+		m.mu.Unlock()
+		return snap
+	}
+}
+
+func (s *state) trimOwners() {
+	if s.owners.Len() > 0 {
+		s.owners.Trim(s.active.Len(), s.active.Has)
+	}
 }
 
 func (m *Manager) capture(s *state, self core.Xid) (snap core.Snapshot) {
@@ -800,4 +861,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0x5bab92243998f5a
+const Edits = 0x1069393be9f1ebbb

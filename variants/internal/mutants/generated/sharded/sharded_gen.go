@@ -134,7 +134,7 @@ type cache struct {
 
 func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden {
 	if len(m.shards) > 64 || m.backlog.Load().large() {
-		*snap = m.Snapshot(self)
+		m.capture(snap, self)
 		return m.hiddenFrom(snap)
 	}
 	high := m.bound()
@@ -151,7 +151,11 @@ func (c *cache) snapshot(m *Manager, snap *core.Snapshot, self core.Xid) hidden 
 		var draft cut
 		windows := m.collect(&draft, c.windows, at, stable)
 		if m.withoutView(snap, &draft, windows, self) {
-			return hidden{at: draft.at, rest: min(draft.young, draft.backlog.low)}
+			if fault.On == "sharded/guard-ignores-list" {
+				return hidden{at: draft.at, rest: draft.young}
+			} else {
+				return hidden{at: draft.at, rest: min(draft.young, draft.backlog.low)}
+			}
 		}
 		v, high = c.keep(&draft, windows), draft.high
 	}
@@ -232,6 +236,9 @@ func (m *Manager) Commit(x core.Xid) error {
 }
 
 func (m *Manager) commitOne(x, allocated core.Xid) error {
+	if x%ledger.TrimEvery == 0 {
+		m.trimOwners(x)
+	}
 	s := m.shard(x)
 	s.mu.Lock()
 	if fault.On == "sharded/commits-registered" {
@@ -279,6 +286,9 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
+	if x%ledger.TrimEvery == 0 {
+		m.trimOwners(x)
+	}
 	s := m.shard(x)
 	for {
 		s.mu.Lock()
@@ -499,6 +509,17 @@ func (h hidden) exists() bool {
 	return h.rest != core.None
 }
 
+func (h hidden) covers(other hidden) bool {
+	return h.exists() && h.at <= other.at
+}
+
+func (h hidden) older(other hidden) hidden {
+	if other.exists() && !h.covers(other) {
+		return other
+	}
+	return h
+}
+
 func (m *Manager) hiddenFrom(s *core.Snapshot) hidden {
 	v, _, low, high, at := s.Parts()
 	switch v := v.(type) {
@@ -522,12 +543,14 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
 	if fault.On == "sharded/guards-before-active" {
-		oldest := m.scanGuards()
-		h := m.answer(m.oldestUnfinished(), oldest)
+		oldest, _ := m.scanGuards()
+		active := m.oldestUnfinished()
+		h := m.answer(active, oldest)
 		return h, h < m.bound()
 	} else {
 		active := m.oldestUnfinished()
-		h := m.answer(active, m.scanGuards())
+		oldest, _ := m.scanGuards()
+		h := m.answer(active, oldest)
 		return h, h < m.bound()
 	}
 }
@@ -545,15 +568,6 @@ func (m *Manager) answer(active core.Xid, oldest hidden) core.Xid {
 }
 
 func (m *Manager) passed(h hidden) bool {
-	if fault.On == "sharded/younger-guard-vouches" {
-		if m.scanGuards().exists() {
-			return false
-		}
-	} else {
-		if oldest := m.scanGuards(); oldest.exists() && oldest.at <= h.at {
-			return false
-		}
-	}
 	answered := m.claims.Read().answered
 	return m.floor(h, core.None, answered) < answered
 }
@@ -597,8 +611,8 @@ func (m *Manager) skipAborts(x core.Xid, at uint64) (next core.Xid, aborted bool
 	defer s.mu.Unlock()
 	aborts := &s.fates.Read().aborts
 	aborted = aborts.Has(x)
-	if invariants.Enabled && (m.status(s, x) == core.Active || aborted && !aborts.Aborted(x)) {
-		panic("sharded: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
+	if invariants.Enabled && m.status(s, x) == core.Active {
+		panic("sharded: the xid at which a snapshot holds the horizon is active")
 	}
 	return aborts.Skip(x), aborted
 }
@@ -692,7 +706,8 @@ type Manager struct {
 	recent   atomic.Pointer[view]
 	pruned   sync.Cell[uint64]
 	_        [line]byte
-	leases   sync.Pool
+	leases   *sync.Pool
+	trimFrom atomic.Uint64
 	_        [line]byte
 	horizon  sync.Mutex
 	claims   sync.Cell[claims]
@@ -726,6 +741,8 @@ func With(n int, o ssi.Options) *Manager {
 	m.shards = make([]shard, 1<<m.shift)
 	m.indexes = make([]ledger.Index, len(m.shards), max(len(m.shards), line/8))
 	m.guards = make([]guardShard, min(1<<log2(max(runtime.GOMAXPROCS(0), 2)), ledger.MostGuardShards))
+	m.leases = new(sync.Pool)
+	m.trimFrom.Store(uint64(noXid))
 	m.next.Store(1)
 	m.aborted.Store(uint64(noXid))
 	m.backlog.Store(&backlog{low: noXid})
@@ -894,16 +911,15 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	m.lockGuards()
 	defer m.unlockGuards()
+	oldest := m.oldestProtected()
 	m.lock()
 	next := m.bound()
 	set, active := m.excluded(next), m.oldestLocked()
 	m.unlock()
-	var oldest hidden
-	if g := m.oldestGuard(); g != nil {
-		oldest = g.State.hidden
-	}
 	if fault.On == "sharded/checkpoint-in-two-holds" {
 		return next, set, m.answer(max(active, m.oldestUnfinished()), oldest)
+	} else if fault.On == "sharded/cutoff-owners-last" {
+		return next, set, m.answer(active, m.oldestProtected())
 	} else {
 		return next, set, m.answer(active, oldest)
 	}
@@ -978,6 +994,73 @@ func (s *shard) first() core.Xid {
 	return core.Xid(min(s.base.Load(), s.oldestListed.Load()))
 }
 
+func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid) {
+	home := m.enter()
+	m.capture(snap, self)
+	if fault.On == "sharded/owner-in-two-holds" {
+		home.mu.Unlock()
+		home = m.enter()
+	}
+	if _, owner, _, _, _ := snap.Parts(); owner != core.None {
+		h, owners := m.hiddenFrom(snap), &home.records.Write().owners
+		owners.Add(owner, h.at, h, h.has)
+		if crowded(owners, h) && m.trimFrom.Load() == uint64(noXid) {
+			m.trimFrom.Store(0)
+		}
+	}
+	home.mu.Unlock()
+}
+
+func (h hidden) has(x core.Xid) bool {
+	return x >= h.rest || h.view != nil && h.view.next(x) == x
+}
+
+func (m *Manager) isActive(x core.Xid) bool {
+	return m.Status(x) == core.Active
+}
+
+func crowded(owners *ledger.Owners[hidden], h hidden) bool {
+	return owners.Len() > ledger.MaxSpares || owners.Len() > 0 && h.view != nil && h.view.backlog.large()
+}
+
+func (m *Manager) trimOwners(x core.Xid) {
+	if from := m.trimFrom.Load(); uint64(x) < from || x >= m.bound() || !m.trimFrom.CompareAndSwap(from, uint64(noXid)) {
+		return
+	}
+	left := 0
+	for k := range m.guards {
+		home := &m.guards[k]
+		home.mu.Lock()
+		if owners := &home.records.Write().owners; owners.Len() > 0 {
+			var snap core.Snapshot
+			m.capture(&snap, core.None)
+			owners.Sweep(m.hiddenFrom(&snap).has)
+			left += owners.Len()
+		}
+		home.mu.Unlock()
+	}
+	if left > 0 {
+		m.trimFrom.Store(uint64(x) + uint64(left/2))
+	}
+}
+
+func (m *Manager) oldestOwned(home *guardShard) (oldest hidden) {
+	if o := home.records.Write().owners.Oldest(m.isActive); o != nil {
+		oldest = o.State
+	}
+	return oldest
+}
+
+func (m *Manager) oldestProtected() (oldest hidden) {
+	if g := m.oldestGuard(); g != nil {
+		oldest = g.State.hidden
+	}
+	for k := range m.guards {
+		oldest = oldest.older(m.oldestOwned(&m.guards[k]))
+	}
+	return oldest
+}
+
 func (m *Manager) Pin(x core.Xid) error {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
@@ -1016,6 +1099,7 @@ func (m *Manager) OldestPinned() (core.Xid, bool) {
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.lockGuards()
 	defer m.unlockGuards()
+	protected := m.oldestProtected()
 	m.lock()
 	defer m.unlock()
 	if fault.On == "sharded/deferral-untouched" {
@@ -1028,9 +1112,10 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 			m.await()
 			return 0
 		}
+		m.drop(protected)
 		m.advanceAll()
 		defer m.advanceAll()
-		return m.forget([]ledger.Prune{p}, p.At, false)
+		return m.forget([]ledger.Prune{p}, p.At, protected.exists())
 	} else {
 		p := ledger.Prune{Below: below, At: m.startChange()}
 		defer m.advanceAll()
@@ -1041,7 +1126,12 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 			m.await()
 			return 0
 		}
-		return m.forget([]ledger.Prune{p}, p.At, false)
+		m.drop(protected)
+		if fault.On == "sharded/forgotten-under-owner" {
+			return m.forget([]ledger.Prune{p}, p.At, false)
+		} else {
+			return m.forget([]ledger.Prune{p}, p.At, protected.exists())
+		}
 	}
 }
 
@@ -1057,23 +1147,32 @@ func (m *Manager) settle() {
 		since = oldest.At
 	}
 	if ready, due := c.deferred.Take(since), c.drops.Take(since); len(ready)+len(due) > 0 {
+		protected := m.oldestProtected()
 		m.lock()
 		if len(ready) > 0 {
-			if fault.On == "sharded/forgotten-under-guard" {
-				m.forget(ready, m.startChange(), false)
-			} else {
-				m.forget(ready, m.startChange(), oldest != nil)
+			at := m.startChange()
+			if fault.On == "sharded/forgotten-under-guard" && (m.forget(ready, at, false) > 0 && oldest != nil) ||
+				fault.On != "sharded/forgotten-under-guard" && (m.forget(ready, at, protected.exists()) > 0 && oldest != nil) {
+				c.drops = append(c.drops, ledger.Prune{At: at})
 			}
 			m.advanceAll()
 		}
-		for k := range m.shards {
-			m.shards[k].fates.Write().aborts.Drop(since)
-		}
+		m.drop(protected)
 		m.unlock()
 	}
 	if fault.On == "sharded/await-once" {
 	} else {
 		m.await()
+	}
+}
+
+func (m *Manager) drop(protected hidden) {
+	until := uint64(math.MaxUint64)
+	if protected.exists() {
+		until = protected.at
+	}
+	for k := range m.shards {
+		m.shards[k].fates.Write().aborts.Drop(until)
 	}
 }
 
@@ -1105,9 +1204,6 @@ func (m *Manager) forget(prunes []ledger.Prune, at uint64, guarded bool) (n int)
 	if n > 0 {
 		c.forgot = at
 		m.aborted.Store(uint64(lowest))
-		if guarded {
-			c.drops = append(c.drops, ledger.Prune{At: at})
-		}
 	}
 	return n
 }
@@ -1123,6 +1219,7 @@ type guardShard struct {
 type records struct {
 	live     ledger.Guards[record]
 	spares   ledger.Spares[record]
+	owners   ledger.Owners[hidden]
 	sessions []*session
 	awaited  uint64
 }
@@ -1170,35 +1267,51 @@ func (m *Manager) oldestGuard() (oldest *ledger.Guard[record]) {
 	return oldest
 }
 
-func (m *Manager) scanGuards() (oldest hidden) {
+func (m *Manager) scanGuards() (oldest, owned hidden) {
 	for k := range m.guards {
 		home := &m.guards[k]
 		if !home.used.Load() {
 			continue
 		}
 		m.visit(home)
-		if g := home.records.Read().live.Oldest(); g == nil {
-			home.used.Store(false)
-		} else if !oldest.exists() || g.At < oldest.at {
-			oldest = g.State.hidden
+		r := home.records.Read()
+		if r.owners.Len() > 0 {
+			owned = owned.older(m.oldestOwned(home))
+		}
+		if fault.On == "sharded/owners-unused" {
+			if g := r.live.Oldest(); g != nil {
+				oldest = oldest.older(g.State.hidden)
+			} else {
+				home.used.Store(false)
+			}
+		} else {
+			if g := r.live.Oldest(); g != nil {
+				oldest = oldest.older(g.State.hidden)
+			} else if r.owners.Len() == 0 {
+				home.used.Store(false)
+			}
 		}
 		home.mu.Unlock()
 	}
-	return oldest
+	if fault.On == "sharded/owners-ignored" {
+		return oldest, owned
+	} else {
+		return oldest.older(owned), owned
+	}
 }
 
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	if fault.On == "sharded/used-after-snapshot" {
 		home := &m.guards[0]
 		home.mu.Lock()
-		g.Snapshot = m.Snapshot(self)
+		m.capture(&g.Snapshot, self)
 		home.used.Store(true)
 		m.register(home, m.hiddenFrom(&g.Snapshot)).set(&g)
 		home.mu.Unlock()
 		return g
 	} else {
 		home := m.enter()
-		g.Snapshot = m.Snapshot(self)
+		m.capture(&g.Snapshot, self)
 		if fault.On == "sharded/retain-in-two-holds" {
 			home.mu.Unlock()
 			home = m.enter()
@@ -1216,7 +1329,11 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	}
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
-	if m.claims.Read().forgot > h.at || m.passed(h) {
+	oldest, owned := m.scanGuards()
+	_, owner, _, _, _ := s.Parts()
+	pruned := m.claims.Read().forgot > h.at && !(owned.covers(h) && m.isActive(owner))
+	if fault.On == "sharded/younger-guard-vouches" && (pruned || !oldest.exists() && m.passed(h)) ||
+		fault.On != "sharded/younger-guard-vouches" && (pruned || !oldest.covers(h) && m.passed(h)) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	if fault.On == "sharded/passed-in-two-holds" {
@@ -1745,12 +1862,21 @@ func (m *Manager) check(s *shard) {
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
+	if self == core.None {
+		m.capture(&snap, self)
+	} else {
+		m.ownedSnapshot(&snap, self)
+	}
+	return snap
+}
+
+func (m *Manager) capture(snap *core.Snapshot, self core.Xid) {
 	recent := m.recent.Load()
 	high := m.bound()
 	if fault.On == "sharded/bound-before-locks" {
 		defer func() {
 			v, owner, low, _, at := snap.Parts()
-			core.SetSnapshot(&snap, v, owner, min(low, high), high, at)
+			core.SetSnapshot(snap, v, owner, min(low, high), high, at)
 		}()
 	}
 	at, stable := m.versions()
@@ -1758,44 +1884,43 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		switch {
 		case recent != nil && recent.at == at:
 			high = m.bound()
-			core.SetSnapshot(&snap, recent, recent.owner(self, high), recent.low, high, at)
+			core.SetSnapshot(snap, recent, recent.owner(self, high), recent.low, high, at)
 		case len(m.shards) <= 4:
 			var buffer [4]window
-			m.snapshot(&snap, self, buffer[:], at, stable)
+			m.snapshot(snap, self, buffer[:], at, stable)
 		case len(m.shards) <= 64:
 			var buffer [64]window
-			m.snapshot(&snap, self, buffer[:], at, stable)
+			m.snapshot(snap, self, buffer[:], at, stable)
 		default:
-			m.snapshotOfMany(&snap, self, at, stable)
+			m.snapshotOfMany(snap, self, at, stable)
 		}
 	} else if fault.On == "sharded/stale-cut" {
 		switch {
 		case recent != nil:
-			core.SetSnapshot(&snap, recent, recent.owner(self, high), recent.low, high, at)
+			core.SetSnapshot(snap, recent, recent.owner(self, high), recent.low, high, at)
 		case len(m.shards) <= 4:
 			var buffer [4]window
-			m.snapshot(&snap, self, buffer[:], at, stable)
+			m.snapshot(snap, self, buffer[:], at, stable)
 		case len(m.shards) <= 64:
 			var buffer [64]window
-			m.snapshot(&snap, self, buffer[:], at, stable)
+			m.snapshot(snap, self, buffer[:], at, stable)
 		default:
-			m.snapshotOfMany(&snap, self, at, stable)
+			m.snapshotOfMany(snap, self, at, stable)
 		}
 	} else {
 		switch {
 		case recent != nil && recent.at == at:
-			core.SetSnapshot(&snap, recent, recent.owner(self, high), recent.low, high, at)
+			core.SetSnapshot(snap, recent, recent.owner(self, high), recent.low, high, at)
 		case len(m.shards) <= 4:
 			var buffer [4]window
-			m.snapshot(&snap, self, buffer[:], at, stable)
+			m.snapshot(snap, self, buffer[:], at, stable)
 		case len(m.shards) <= 64:
 			var buffer [64]window
-			m.snapshot(&snap, self, buffer[:], at, stable)
+			m.snapshot(snap, self, buffer[:], at, stable)
 		default:
-			m.snapshotOfMany(&snap, self, at, stable)
+			m.snapshotOfMany(snap, self, at, stable)
 		}
 	}
-	return snap
 }
 
 func (m *Manager) snapshotOfMany(snap *core.Snapshot, self core.Xid, at uint64, stable bool) {
@@ -2127,4 +2252,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0xc6948f507e74055d
+const Edits = 0xa451b6c9debfd430

@@ -1061,7 +1061,7 @@ type Tracker struct {
 	buckets    []bucket
 	renewing   sync.Mutex
 	watchList  atomic.Pointer[watchList]
-	spares     sync.Pool
+	spares     *sync.Pool
 	trimAt     atomic.Uint64
 	_          [line]byte
 	horizon    atomic.Uint64
@@ -1108,7 +1108,7 @@ func (k *Tracker) allocate() {
 	defer k.allocating.Unlock()
 	if s := &k.sizes; k.buckets == nil {
 		k.parts, k.groups, k.stripes = make([]part, s.parts), make([]group, s.groups), make([]stripe, s.groups*s.stripes)
-		k.buckets, k.tally = make([]bucket, s.buckets), new(sync.Tally)
+		k.buckets, k.tally, k.spares = make([]bucket, s.buckets), new(sync.Tally), new(sync.Pool)
 		k.allocated.Store(true)
 	}
 }

@@ -203,6 +203,25 @@ func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
 	return x
 }
 
+func (l *Log) SealBelow(from, limit core.Xid) {
+	for from < limit {
+		var run status.SealRun
+		start := from
+		from = limit
+		l.Current().cells(start, limit, func(x core.Xid, s *Segment, c *status.Cell) bool {
+			if c == nil {
+				l.Extend(x)
+				from = x
+				return false
+			}
+			for w := status.Word(c.Load()); l.unused(x, w) && !s.Reused(); w = status.Word(c.Load()) {
+				l.words.Seal(c, w, &run)
+			}
+			return true
+		})
+	}
+}
+
 func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool) {
 	from, to, _ := d.skip(x, limit, clock.Never-1)
 	l := d.log
@@ -2820,6 +2839,7 @@ type Segment struct {
 	merged  uint8
 	summary *summary
 	scan    *scan
+	owners  atomic.Pointer[[]atomic.Uint64]
 }
 
 func newSegment(array []status.Cell, initial status.Word) *Segment {
@@ -2864,6 +2884,26 @@ func (s *Segment) TryBegin(x core.Xid) bool {
 			return s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.initial), uint64(s.initial.Begun()))
 		}
 	}
+}
+
+func (s *Segment) NoteOwner(x core.Xid) {
+	if !s.Has(x) {
+		return
+	}
+	if s.owners.Load() == nil {
+		s.owners.CompareAndSwap(nil, new(make([]atomic.Uint64, (len(s.array)+63)/64)))
+	}
+	word := &(*s.owners.Load())[(x-s.first)/64]
+	for old := word.Load(); !word.CompareAndSwap(old, old|1<<((x-s.first)%64)); old = word.Load() {
+	}
+}
+
+func (s *Segment) IsOwner(x core.Xid) bool {
+	if !s.Has(x) {
+		return false
+	}
+	bits := s.owners.Load()
+	return bits != nil && (*bits)[(x-s.first)/64].Load()>>((x-s.first)%64)&1 != 0
 }
 
 func (s *Segment) Initial() status.Word {

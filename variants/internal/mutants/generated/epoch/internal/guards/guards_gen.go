@@ -28,6 +28,9 @@ type entry struct {
 }
 
 func (e entry) gone() bool {
+	if e.word&owned != 0 {
+		return e.slot.inspect(0) != e.word
+	}
 	if fault.On == "epoch/watched-is-gone" {
 		return e.slot.word.Load() != e.word
 	} else if fault.On == "epoch/index-trusts-younger" {
@@ -298,7 +301,89 @@ func (s *Slot) take(next uint64) bool {
 			return true
 		}
 	}
-	return (w == free || isParked(w)) && s.word.CompareAndSwap(w, next)
+	return (w == free || isParked(w) || w&owned != 0 && s.abandoned(w)) && s.word.CompareAndSwap(w, next)
+}
+
+type Owners struct {
+	table    Table
+	finished Finished
+}
+
+type Finished func(x core.Xid, csn uint64) bool
+
+func (t *Table) Owners() *Owners {
+	return t.owners.Load()
+}
+
+func (t *Table) OpenOwners(finished Finished) *Owners {
+	o := &Owners{finished: finished}
+	o.table.of = o
+	o.table.Init(t.clock, len(t.places), t.patience, t.placement, nil, nil)
+	t.owners.CompareAndSwap(nil, o)
+	return t.Owners()
+}
+
+func (t *Table) OldestOwned(now uint64) uint64 {
+	if o := t.Owners(); o != nil {
+		return o.table.first(now, forHorizon)
+	}
+	return clock.Never
+}
+
+func (o *Owners) Place() *Place {
+	return o.table.Place()
+}
+
+func (o *Owners) Search(place *Place) *Slot {
+	return o.table.Search(place)
+}
+
+func (o *Owners) Len() int {
+	if o == nil {
+		return 0
+	}
+	return o.table.Len()
+}
+
+func (s *Slot) Owner() core.Xid {
+	return core.Xid(s.owner.Load() >> 1)
+}
+
+func (s *Slot) Abandoned() (claim uint64, ok bool) {
+	claim = s.word.Load()
+	return claim, s.abandoned(claim)
+}
+
+func (s *Slot) Unclaim() {
+	s.word.Store(free)
+}
+
+func (s *Slot) abandoned(w uint64) bool {
+	if w&owned == 0 {
+		return false
+	}
+	owner := s.owner.Load()
+	if fault.On == "epoch/owner-tag-ignored" {
+		return s.table.of.finished(core.Xid(owner>>1), w>>stateBits)
+	} else {
+		return (w^owner)&1 == 0 && s.table.of.finished(core.Xid(owner>>1), w>>stateBits)
+	}
+}
+
+func (s *Slot) Own(claim, csn uint64, x core.Xid) bool {
+	tag := ^s.owner.Load() & 1
+	if fault.On == "epoch/owner-announces-by-store" {
+		s.word.Store(announcement(csn, tag) | owned)
+	} else {
+		if fault.On == "epoch/owner-named-first" {
+			s.owner.Store(uint64(x)<<1 | tag)
+		}
+		if !s.word.CompareAndSwap(claim, announcement(csn, tag)|owned) {
+			return false
+		}
+	}
+	s.owner.Store(uint64(x)<<1 | tag)
+	return true
 }
 
 type signals struct {
@@ -389,8 +474,9 @@ type Slot struct {
 	table *Table
 	word  atomic.Uint64
 	uses  atomic.Uint64
+	owner atomic.Uint64
 	added bool
-	_     [103]byte
+	_     [95]byte
 }
 
 const (
@@ -399,7 +485,8 @@ const (
 	Claimed   = 1
 	announced = 2
 	unwatched = 4
-	stateBits = 3
+	owned     = 8
+	stateBits = 4
 	stateMask = 1<<stateBits - 1
 )
 
@@ -442,8 +529,21 @@ func (s *Slot) inspect(now uint64) uint64 {
 				return announced
 			}
 		}
-		if fault.On == "epoch/parked-ignored" && (false) ||
-			fault.On != "epoch/parked-ignored" && (isParked(w) && !s.word.CompareAndSwap(w, free)) {
+		if fault.On == "epoch/owner-never-evicted" && (isParked(w)) ||
+			fault.On != "epoch/owner-never-evicted" && (fault.On == "epoch/parked-ignored" && (w&owned != 0 && s.abandoned(w)) ||
+				fault.On != "epoch/parked-ignored" && (isParked(w) || w&owned != 0 && s.abandoned(w))) {
+			if fault.On == "epoch/owner-evicted-by-store" {
+				if w&owned != 0 {
+					s.word.Store(free)
+					return free
+				} else if s.word.CompareAndSwap(w, free) {
+					return free
+				}
+			} else {
+				if s.word.CompareAndSwap(w, free) {
+					return free
+				}
+			}
 			if fault.On == "epoch/parked-evicted-once" {
 				return w
 			} else {
@@ -573,7 +673,9 @@ type Table struct {
 	placement placement.Policy
 	clock     *clock.Clock
 	patience  int64
-	_         [88]byte
+	owners    atomic.Pointer[Owners]
+	of        *Owners
+	_         [72]byte
 	index     index
 	credit    atomic.Int64
 	wasted    atomic.Int64
@@ -699,13 +801,16 @@ func (t *Table) review(slots []*Slot, held int) {
 }
 
 func (t *Table) Age(reads int64) {
+	if o := t.Owners(); o != nil {
+		o.table.Age(reads)
+	}
 	slots := t.all()
 	if !t.grown(slots) || t.credit.Add(-reads) > 0 {
 		return
 	}
 	held := 0
 	for _, s := range slots {
-		if s.word.Load()&stateMask != 0 {
+		if w := s.word.Load(); w&stateMask != 0 && !s.abandoned(w) {
 			held++
 		}
 	}
@@ -727,11 +832,15 @@ func (t *Table) OldestSince(known uint64) uint64 {
 		}
 	}
 	if fault.On == "epoch/slots-then-clock" {
-		return min(t.first(now, forHorizon), t.clock.Now())
+		return min(t.OldestOwned(now), t.first(now, forHorizon), t.clock.Now())
 	} else if fault.On == "epoch/collapse-slots-then-clock" {
-		return min(t.first(now, forHorizon), t.clock.Now())
-	} else {
+		return min(t.OldestOwned(now), t.first(now, forHorizon), t.clock.Now())
+	} else if fault.On == "epoch/owners-ignored" {
 		return min(now, t.first(now, forHorizon))
+	} else if fault.On == "epoch/owners-after-guards" {
+		return min(now, t.first(now, forHorizon), t.OldestOwned(now))
+	} else {
+		return min(now, t.OldestOwned(now), t.first(now, forHorizon))
 	}
 }
 
@@ -772,9 +881,11 @@ func (t *Table) List() (csns []uint64, now uint64) {
 		}
 	}
 	if fault.On == "epoch/list-clock-last" {
-		return csns, t.clock.Now()
-	} else {
+		return csns, min(t.clock.Now(), t.OldestOwned(now))
+	} else if fault.On == "epoch/list-ignores-owners" {
 		return csns, now
+	} else {
+		return csns, min(now, t.OldestOwned(now))
 	}
 }
 
