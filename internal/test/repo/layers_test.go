@@ -145,6 +145,7 @@ harness/workload           : core harness/* internal/format internal/lag interna
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/lag internal/textfile
 harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/badger/internal/managed : variants/pipeline
+example/store              : core variants/epoch
 example/*                  : core
 docs/figures               :
 paper                      : variants harness harness/* internal/format internal/parameter internal/revision internal/scaling internal/scorecard internal/verdict internal/tabulate
