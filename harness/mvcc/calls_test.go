@@ -141,14 +141,16 @@ func TestCallsOfATransaction(t *testing.T) {
 			}
 		}
 		s.expect("a conflict with an active writer", "Begin Rollback Release", conflict(early))
-		s.expect("the same at read committed", "Begin Status Rollback", conflict(s.writing(ReadCommitted, 0)))
+		s.expect("the same at read committed", "Retain Begin Status Rollback Release", conflict(s.writing(ReadCommitted, 0)))
 		s.must(other.Commit())
 		s.expect("a conflict with a committed writer", "Begin Rollback Release", conflict(late))
 
-		s.expect("a writer at read committed", "Begin Status Retain Rollback Release", func() {
+		s.expect("a writer at read committed", "Retain Begin Status Rollback Release", func() {
 			s.must(s.writing(ReadCommitted, 1).Rollback())
 		})
-		s.expect("the next, which finds hints", "Begin Commit", func() { s.must(s.writing(ReadCommitted, 1).Commit()) })
+		s.expect("the next, which finds hints", "Retain Begin Commit Release", func() {
+			s.must(s.writing(ReadCommitted, 1).Commit())
+		})
 	}
 }
 
@@ -225,7 +227,7 @@ func TestCallsOfAConnection(t *testing.T) {
 			t.Errorf("Begin: %v, want %v", err, want)
 		}
 	}
-	s.expect("a writer at read committed", "s.Begin s.Retain s.Release s.Retain s.Rollback s.Release", func() {
+	s.expect("a writer at read committed", "Retain s.Begin s.Retain s.Release s.Rollback Release", func() {
 		s.must(writing(ReadCommitted).Rollback())
 	})
 	refuses(Serializable, errors.ErrUnsupported)
@@ -242,28 +244,6 @@ func TestCallsOfAConnection(t *testing.T) {
 	s.expect("a writer that finds the hints of Close", "Retain Begin Commit Release", func() {
 		s.must(s.writing(Snapshot, 1).Commit())
 	})
-}
-
-// A pinningSpy is a spy with pins.
-type pinningSpy struct {
-	*spy
-	core.Pinner
-	collapses bool
-}
-
-func (s pinningSpy) Collapses() bool      { return s.collapses }
-func (s pinningSpy) Pin(x core.Xid) error { return s.note("Pin").Pin(x) }
-func (s pinningSpy) Unpin(x core.Xid)     { s.note("Unpin").Unpin(x) }
-
-func TestCallsOfARollback(t *testing.T) {
-	for collapses, want := range map[bool]string{false: "Pin Rollback Unpin", true: "Retain Rollback Release"} {
-		s := newSpied(t)
-		s.store = Open[int](pinningSpy{s.spy, s.m, collapses}, Options{Stripes: 2})
-		txn := s.writing(ReadCommitted, 3)
-		s.expect("a rollback at read committed", want, func() { s.must(txn.Rollback()) })
-		txn = s.writing(Snapshot, 3)
-		s.expect("one with a guard", "Rollback Release", func() { s.must(txn.Rollback()) })
-	}
 }
 
 func TestOnlyUniqueKeysCallUnderALatch(t *testing.T) {

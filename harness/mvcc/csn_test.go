@@ -14,9 +14,13 @@ import (
 )
 
 // vacuumBesideIdleXid replaces a row while an xid without a guard is active, and returns what a vacuum removes.
-func vacuumBesideIdleXid(t *testing.T, s *store) int {
-	idle, conn := begin(t, s, mvcc.ReadCommitted), s.Connect()
-	put(t, idle, row(2), 1)
+func vacuumBesideIdleXid(t *testing.T, m core.Manager, s *store) int {
+	if _, ok := core.AsSessionsOnly(m); ok {
+		put(t, begin(t, s, mvcc.ReadCommitted), row(2), 1)
+	} else {
+		m.Begin()
+	}
+	conn := s.Connect()
 	for value := range 2 {
 		x, err := conn.Begin(mvcc.Snapshot)
 		if err != nil {
@@ -33,7 +37,8 @@ func TestVacuumByCSN(t *testing.T) {
 		if !slices.Contains([]string{"epoch", "readview", "commitcache", "osic", "hekaton"}, cmp.Or(v.Family, v.Name)) {
 			continue
 		}
-		if got := vacuumBesideIdleXid(t, mvcc.Open[int](v.New(), mvcc.Options{Hints: true})); got != 1 {
+		m := v.New()
+		if got := vacuumBesideIdleXid(t, m, mvcc.Open[int](m, mvcc.Options{Hints: true})); got != 1 {
 			t.Errorf("%s: the vacuum removed %d versions, want 1", v.Name, got)
 		}
 	}
@@ -60,7 +65,7 @@ func TestHintsAreOptional(t *testing.T) {
 		"large CSNs": {lateClock{spec.New()}, true, 0, core.ErrTooOld},
 	} {
 		s, snap := mvcc.Open[int](c.m, mvcc.Options{Hints: c.hints}), c.m.Snapshot(core.None)
-		removed := vacuumBesideIdleXid(t, s)
+		removed := vacuumBesideIdleXid(t, c.m, s)
 		if _, err := s.BeginAt(snap); removed != c.removed || !errors.Is(err, c.err) {
 			t.Errorf("%s: %d versions removed, and BeginAt returns %v; want %d and %v", name, removed, err, c.removed, c.err)
 		}
@@ -110,7 +115,7 @@ func TestVacuumPassesVersionsWithoutHint(t *testing.T) {
 func TestPassedSnapshotStaysRefused(t *testing.T) {
 	m := spec.New()
 	s, snap := mvcc.Open[int](m, mvcc.Options{Hints: true}), m.Snapshot(core.None)
-	vacuumBesideIdleXid(t, s)
+	vacuumBesideIdleXid(t, m, s)
 	_, err := m.RetainSnapshot(snap)
 	refused(t, err, nil)
 	s.Vacuum()
@@ -126,8 +131,9 @@ func (staleList) Lists(core.GuardLister) bool   { return true }
 func (staleList) GuardCSNs() ([]uint64, uint64) { return []uint64{0}, 1 }
 
 func TestOldestCSNOutrunsTheList(t *testing.T) {
-	s := mvcc.Open[int](staleList{spec.New()}, mvcc.Options{Hints: true, Intervals: true})
-	if got := vacuumBesideIdleXid(t, s); got != 1 {
+	m := staleList{spec.New()}
+	s := mvcc.Open[int](m, mvcc.Options{Hints: true, Intervals: true})
+	if got := vacuumBesideIdleXid(t, m, s); got != 1 {
 		t.Errorf("the vacuum removed %d versions, want 1", got)
 	}
 }

@@ -39,9 +39,7 @@
 // writer has rolled back.
 //
 // If a hint is missing, the store first asks the snapshot of an earlier vacuum, which most managers answer without a
-// lock. It calls Status if that snapshot reports a rollback or ErrTooOld, or does not exist yet. A rollback without a
-// guard pins its xid meanwhile. It takes a guard instead if the manager has no pins, or is a [core.Collapser], whose
-// guards are cheaper.
+// lock. It calls Status if that snapshot reports a rollback or ErrTooOld, or does not exist yet.
 //
 // By default, readers ignore the hints and ask their snapshot, so that a recorded history
 // tests the manager's answers; see also [Options.KeepAborted]. [Options.Hints] is the faster alternative.
@@ -74,6 +72,9 @@
 // snapshot needs, but the snapshot's lookups may fail with [core.ErrTooOld] once a
 // prune has passed it.
 //
+// At read committed and at the serializable level, the first write or savepoint also takes a guard, which lasts until
+// the Txn ends. So every writer defers prunes, and keeps the versions that were current at its first write.
+//
 // # Finishing a transaction through the manager
 //
 // The manager decides the outcome of a transaction, and a hint never contradicts it. So you may commit or roll back a
@@ -94,13 +95,9 @@
 // # Sharing a manager
 //
 // Several stores may share one manager, and you may call its PruneAborted yourself. A prune makes aborted xids count as
-// committed in every store. Rollback, RollbackTo, Conn.Close and a failed Commit are safe against any prune. Observe
-// these rules:
+// committed in every store. A transaction's guard defers the prune until its Txn has removed its aborted xids from the
+// store. That also holds if you roll it back in the manager. Observe these rules:
 //
-//   - Pin an xid before you roll it back in the manager, and unpin it after its Txn has ended. Otherwise a prune from
-//     outside its store makes its writes visible, and the rows that they replaced are lost. Without pins, hold a guard
-//     for that time. If you do not know the xid's Txn, wait for all transactions that were open at the rollback. A
-//     transaction at snapshot isolation needs no pin, because it holds a guard.
 //   - Leave Options.KeepAborted off. It keeps aborted xids in the versions, so that a checker sees what the manager
 //     says about them.
 //   - Vacuum each store. A vacuum removes only its own store's versions, but a reader of any store holds back all.

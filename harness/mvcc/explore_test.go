@@ -25,7 +25,6 @@ type program struct {
 	hints   bool          // see mvcc.Options
 	tuned   bool          // it has the options of the store workloads, and Fill has made its row 1
 	keeps   bool          // Options.KeepAborted
-	noPins  bool          // the manager is no core.Pinner
 }
 
 // A failure is the first thing that a thread of an execution found wrong. What one
@@ -92,7 +91,7 @@ func (f *failure) serial(err error, committed *int) {
 	}
 }
 
-var programs = slices.Concat(plainPrograms, hintPrograms, prunePrograms(), intervalPrograms, unlatchedPrograms)
+var programs = slices.Concat(plainPrograms, hintPrograms, prunePrograms, intervalPrograms, unlatchedPrograms)
 
 var plainPrograms = []program{
 	{name: "a guard, an update, the vacuum", threads: func(s *store, f *failure) []func() {
@@ -299,7 +298,7 @@ var plainPrograms = []program{
 		}
 	}, faults: []fault.Fault{"store/hints-before-rollback"}},
 
-	{name: "a rollback in the manager, its victim writes on, the vacuum prunes", threads: func(s *store, f *failure) []func() {
+	{name: "a rollback in the manager, its victim writes on, the vacuum prunes", keeps: true, threads: func(s *store, f *failure) []func() {
 		victim := f.update(s, 2)
 		xid, _ := f.manager.OldestActive()
 		keys := []mvcc.Key{mvcc.Row(core.RowKey{Collection: "new"}), row(2)}
@@ -407,9 +406,6 @@ func explore(p program, open func() core.Manager, cfg sched.Config) (found strin
 	var f failure
 	stats = sched.Explore(context.Background(), cfg, func() []func() {
 		f = failure{manager: open()}
-		if p.noPins {
-			f.manager = struct{ full }{f.manager.(full)}
-		}
 		s := mvcc.Open[int](f.manager, mvcc.Options{
 			Stripes: 1, Hints: p.hints || p.tuned, Intervals: p.tuned, Unlatched: p.tuned, KeepAborted: p.keeps,
 		})
@@ -465,17 +461,17 @@ func TestExploreFaults(t *testing.T) {
 // TestModelFaults: the model-based test and a few fixed cases find the mutants that need no concurrency.
 func TestModelFaults(t *testing.T) {
 	t.Setenv("XIDLAB_LONG", "0") // the quick size must suffice, and TestAgainstModel runs the long one
-	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused)$"
+	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused|RollbackInManagerBesidePrune)$"
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
 		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
 		"store/filter-hides-aborts", "store/parks-without-writers", "store/horizon-wakes-one",
 		"store/settles-open-writes", "store/stamp-leaves-parked", "store/undo-leaves-settled",
 		"store/csn-of-any-successor", "store/stale-statement-csn", "store/hint-high-bits", "store/passed-falls",
-		"store/rollback-unguarded", "store/rollback-keeps-guard", "store/refused-rollback-keeps-marks",
+		"store/writer-unguarded", "store/writer-keeps-guard", "store/refused-rollback-keeps-marks",
 		"store/refused-begin-keeps-guard", "store/settled-hints-forgotten", "store/watches-finished-parent",
 		"store/trim-miscounts", "store/aborts-a-later-deleter", "store/copy-ignores-deletion",
-		"store/copy-keeps-old-versions"} {
+		"store/copy-keeps-old-versions", "store/session-keeps-guard", "store/savepoint-unguarded"} {
 		if out := tests.Run(t, name, sequential); (out == "") != (name == "") {
 			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)
 		}

@@ -129,7 +129,8 @@ func TestNoWriteAfterRollbackInManagerAndVacuum(t *testing.T) {
 	})
 }
 
-// A forgetful manager answers no lookup of a serializable transaction, as after its rollback and a compaction.
+// A forgetful manager answers no lookup of another xid for a serializable transaction, as after its rollback and a
+// compaction.
 type forgetful struct {
 	full
 	core.View
@@ -140,7 +141,8 @@ func (m forgetful) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	return core.NewSnapshot(m, x, 0, snap.Bound(), 0), err
 }
 
-func (forgetful) Lookup(core.Xid, uint64) (bool, error) { return false, core.ErrTooOld }
+func (forgetful) Lookup(core.Xid, uint64) (bool, error)     { return false, core.ErrTooOld }
+func (forgetful) RolledBack(core.Xid, uint64) (bool, error) { return false, nil }
 
 func TestLostSerializableSnapshotIsAnError(t *testing.T) {
 	s := mvcc.Open[int](forgetful{full: spec.New()}, mvcc.Options{})

@@ -2,6 +2,7 @@ package mvcc
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"xidlab/core"
@@ -10,70 +11,40 @@ import (
 // undone replaces the mark of a transaction that rolls back. No snapshot includes it.
 const undone = core.MaxXid + 1
 
-// A pruneDelay makes a rollback safe against the prunes of other stores and of the caller.
+// delayPrunes precedes each write and savepoint at read committed and at the serializable level. The first call takes a
+// guard that lasts until t ends. At snapshot isolation, the guard of t's snapshot does the same job.
 //
-// For example, xid 7 replaces a row and rolls back. A prune makes 7 count as committed. If the row still had that
-// mark, readers would see the aborted version, and a vacuum would remove the committed one. So the rollback removes
-// its marks. It must wait for the manager's answer first, because a caller may have committed 7 there.
+// For example, xid 7 replaces a row and aborts. A prune makes 7 count as committed. If the row still had that mark,
+// readers would see the aborted version, and a vacuum would remove the committed one. So Rollback removes the marks.
+// But anyone can abort 7 through the manager, long before Rollback is called.
 //
-// A guard or a pin of 7 lasts from before the manager's Rollback until the marks are gone. An earlier prune does not
-// cover the abort. A later one waits for the guard, or skips the pinned xid. So whoever finds the mark under its latch
-// knows that 7 is not pruned.
-type pruneDelay struct {
-	session core.Session // holds the guard, or is nil
-	guard   core.Guard
-
-	pinner core.Pinner // has pinned xid and subs, or is nil
-	xid    core.Xid
-	subs   []core.Xid
-}
-
-// pinnerOfRollbacks returns m if its pins are likely to cost less than a guard, and otherwise nil. A manager that
-// compacts a log has snapshots of constant size. Others usually copy their active set for each guard.
-func pinnerOfRollbacks(m core.Manager) core.Pinner {
-	if p, ok := m.(core.Pinner); ok && !core.Collapses(m) {
-		return p
-	}
-	return nil
-}
-
-// guarded reports whether t holds a guard until it ends.
-func (t *Txn[V]) guarded() bool { return t.level == Snapshot && t.s.retainer != nil }
-
-// delayPrunes precedes the rollback of x, which may be None, and of the savepoints from p on.
-func (t *Txn[V]) delayPrunes(x core.Xid, p Savepoint) pruneDelay {
+// The guard is older than the abort of any xid that leaves a mark. An earlier prune does not cover that abort, and a
+// later one waits for the guard. So whoever finds the mark under its latch knows that 7 is not pruned. A pin would do
+// that too, but no vacuum can remove versions by their CSNs beside a pin.
+func (t *Txn[V]) delayPrunes() error {
 	switch {
-	case t.guarded(), t.written.len == p.written, t.s.opt.KeepAborted:
-		return pruneDelay{}
-	case t.s.pinner != nil:
-		d := pruneDelay{pinner: t.s.pinner, xid: x, subs: t.subs[p.subs:]}
-		_ = d.pinner.Pin(x) // fails only for a value that is no xid
-		for _, sub := range d.subs {
-			_ = d.pinner.Pin(sub)
+	case t.delays, t.s.retainer == nil, t.s.opt.KeepAborted:
+		return nil
+	case t.level == Serializable && t.session != nil: // at read committed, the statements need the session's guard
+		if _, err := t.session.Retain(); err != nil {
+			return err
 		}
-		return d
-	case t.s.retainer == nil:
-		return pruneDelay{}
+	default:
+		t.delay = t.s.retainer.Retain(core.None)
 	}
-	if t.session != nil {
-		if _, err := t.session.Retain(); err == nil {
-			return pruneDelay{session: t.session}
-		}
+	t.delays = true
+	if t.level == Serializable && !t.sees(t.xid) { // this xid is older than the guard, so it may be pruned already
+		t.failed = errors.Join(fmt.Errorf("mvcc: xid %d is %w; call Rollback", uint64(t.xid), core.ErrNotActive), t.failed)
 	}
-	return pruneDelay{guard: t.s.retainer.Retain(core.None)}
+	return t.failed
 }
 
-func (d *pruneDelay) end() {
-	if d.session != nil {
-		_ = d.session.Release() // cannot fail after a Retain
+// allowPrunes releases the guard of delayPrunes.
+func (t *Txn[V]) allowPrunes() {
+	if t.level == Serializable && t.session != nil {
+		t.release()
 	}
-	d.guard.Release()
-	if d.pinner != nil {
-		for _, sub := range slices.Backward(d.subs) {
-			d.pinner.Unpin(sub)
-		}
-		d.pinner.Unpin(d.xid)
-	}
+	t.delay.Release()
 }
 
 // Rollback aborts t and discards its writes. It removes the xids of t from the store before any prune can forget
@@ -86,10 +57,6 @@ func (t *Txn[V]) Rollback() (err error) {
 		t.abortFrom(Savepoint{}) // first, as core.SessionManager requires
 		err = errors.Join(t.rollbackXid())
 	default:
-		var delay pruneDelay
-		if !t.guarded() { // saves the copy of an empty result
-			delay = t.delayPrunes(t.xid, Savepoint{})
-		}
 		errs := make([]error, 0, 1) // on the stack
 		for _, x := range slices.Backward(t.subs) {
 			errs = append(errs, t.s.m.Rollback(x))
@@ -99,7 +66,6 @@ func (t *Txn[V]) Rollback() (err error) {
 		} else {
 			t.abortByStatus()
 		}
-		delay.end()
 	}
 	t.end()
 	return err
@@ -113,8 +79,6 @@ func (t *Txn[V]) RollbackTo(p Savepoint) error {
 	if err != nil {
 		return err
 	}
-	delay := t.delayPrunes(core.None, p)
-	defer delay.end()
 	for _, x := range slices.Backward(t.subs[p.subs:]) {
 		if err := t.s.m.Rollback(x); err != nil {
 			if x != t.subs[len(t.subs)-1] { // the later savepoints have aborted, and must leave no new mark

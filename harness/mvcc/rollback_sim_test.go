@@ -4,7 +4,6 @@ package mvcc_test
 
 import (
 	"errors"
-	"slices"
 
 	"xidlab/core"
 	"xidlab/harness/mvcc"
@@ -13,17 +12,8 @@ import (
 
 func (f *failure) prune() { f.manager.(core.Pruner).PruneAborted(core.MaxXid) }
 
-// In prunePrograms, somebody other than the store prunes its manager. Each runs with pins, and again with guards.
-func prunePrograms() []program {
-	guarded := slices.Clone(pinningPrograms)
-	for i, p := range guarded {
-		guarded[i] = program{name: p.name + ", without pins", threads: p.threads, noPins: true,
-			faults: []fault.Fault{"store/rollback-unguarded"}}
-	}
-	return slices.Concat(pinningPrograms, guarded)
-}
-
-var pinningPrograms = []program{
+// In prunePrograms, somebody other than the store prunes its manager.
+var prunePrograms = []program{
 	{name: "a rollback, the vacuums of two stores", threads: func(s *store, f *failure) []func() {
 		x, other := f.update(s, 2), mvcc.Open[string](f.manager, mvcc.Options{})
 		return []func(){
@@ -36,7 +26,7 @@ var pinningPrograms = []program{
 				f.read(reader, 1)
 			},
 		}
-	}, faults: []fault.Fault{"store/rollback-unpinned", "store/keeps-aborted-marks"}},
+	}, faults: []fault.Fault{"store/writer-unguarded", "store/keeps-aborted-marks"}},
 
 	{name: "a serializable rollback, a prune, a writer", threads: func(s *store, f *failure) []func() {
 		x := f.begin(s, mvcc.Serializable)
@@ -52,7 +42,7 @@ var pinningPrograms = []program{
 				}
 			},
 		}
-	}, faults: []fault.Fault{"store/rollback-unpinned", "store/rollback-releases-early"}},
+	}, faults: []fault.Fault{"store/writer-unguarded", "store/rollback-releases-early"}},
 
 	{name: "a rollback to a savepoint, a prune, a reader", threads: func(s *store, f *failure) []func() {
 		x := f.begin(s, mvcc.ReadCommitted)
@@ -64,5 +54,39 @@ var pinningPrograms = []program{
 			f.prune,
 			func() { f.read(f.begin(s, mvcc.Snapshot), 1) },
 		}
-	}, faults: []fault.Fault{"store/savepoint-unpinned", "store/rollback-to-releases-early"}},
+	}, faults: []fault.Fault{"store/writer-unguarded", "store/rollback-to-releases-early"}},
+
+	{name: "a first write, a rollback in the manager and a prune", threads: abortsFirstWrite(mvcc.ReadCommitted),
+		faults: []fault.Fault{"store/writer-unguarded", "store/guard-after-xid"}},
+
+	{name: "a first serializable write, a rollback in the manager and a prune",
+		threads: abortsFirstWrite(mvcc.Serializable), faults: []fault.Fault{"store/pruned-xid-writes"}},
+}
+
+// abortsFirstWrite inserts a row, so the write needs no lookup that could notice the abort.
+func abortsFirstWrite(level mvcc.Level) func(s *store, f *failure) []func() {
+	return func(s *store, f *failure) []func() {
+		victim, ended := f.begin(s, level), 0
+		last := func() {
+			if ended++; ended < 2 {
+				return
+			}
+			if found, err := f.begin(s, mvcc.Snapshot).Get(row(2)); err != nil || found.OK {
+				f.note("a read of an aborted insert returns %+v, %v", found, err)
+			}
+		}
+		return []func(){
+			func() {
+				_, _ = victim.Put(row(2), 2) // may fail after the abort
+				last()
+			},
+			func() {
+				if xid, ok := f.manager.OldestActive(); ok {
+					f.check(f.manager.Rollback(xid))
+				}
+				f.prune()
+				last()
+			},
+		}
+	}
 }

@@ -52,6 +52,61 @@ func TestRollbackBesidePrune(t *testing.T) {
 	})
 }
 
+// The victim is rolled back in the manager, and does nothing while others prune.
+func TestRollbackInManagerBesidePrune(t *testing.T) {
+	onEach(t, func(t *testing.T, m core.Manager) {
+		for _, level := range []mvcc.Level{mvcc.ReadCommitted, mvcc.Snapshot, mvcc.Serializable} {
+			for variation := range 8 {
+				plain, nested, early := variation&1 != 0, variation&2 != 0, variation&4 != 0
+				s, other := mvcc.Open[int](m, mvcc.Options{}), mvcc.Open[string](m, mvcc.Options{})
+				first := begin(t, s, mvcc.Snapshot)
+				_, err := first.PutUnique(row(1), 7, "taken")
+				put(t, first, row(2), 7)
+				refused(t, errors.Join(err, first.Commit()), nil)
+
+				conn := s.Connect()
+				start := conn.Begin
+				if plain {
+					start = s.Begin
+				}
+				victim, err := start(level)
+				refused(t, err, nil)
+				if nested {
+					savepoint(t, victim)
+				}
+				abort := func() {
+					for x, ok := m.OldestActive(); ok; x, ok = m.OldestActive() {
+						refused(t, m.Rollback(x), nil)
+					}
+					other.Vacuum()
+					m.(core.Pruner).PruneAborted(m.PeekNext())
+				}
+				if early { // before the first write
+					abort()
+				}
+				_, _ = victim.PutUnique(row(1), 8, "free") // these may fail after the abort
+				_, _ = victim.Delete(row(2))
+				_, _ = victim.Put(row(3), 8)
+				abort()
+
+				for _, step := range []func(){func() { s.Vacuum() }, func() { _ = victim.Rollback() }, abort, abort} {
+					x := begin(t, s, mvcc.Snapshot)
+					expect(t, x, row(1), 7)
+					expect(t, x, row(2), 7)
+					expect(t, x, row(3), 0)
+					_, err = x.PutUnique(row(4), 9, "free")
+					refused(t, err, nil)
+					_, err = x.PutUnique(row(5), 9, "taken")
+					refused(t, err, mvcc.ErrDuplicate)
+					refused(t, x.Rollback(), nil)
+					step()
+				}
+				refused(t, conn.Close(), nil)
+			}
+		}
+	})
+}
+
 // The caller commits the parent's xid, so the rollback aborts only the savepoint.
 func TestPartlyRefusedRollbackBesidePrune(t *testing.T) {
 	m := spec.New()

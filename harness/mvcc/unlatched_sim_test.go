@@ -119,7 +119,7 @@ var unlatchedPrograms = append(slices.Concat(copyPrograms, writerPrograms()),
 			}
 		}, faults: []fault.Fault{"store/copy-keeps-rollback"}},
 
-	program{name: "an unlatched read, a rollback in the manager, the vacuum prunes", tuned: true,
+	program{name: "an unlatched read, a rollback in the manager, the vacuum prunes", tuned: true, keeps: true,
 		threads: func(s *store, f *failure) []func() {
 			f.update(s, 2)
 			xid, _ := f.manager.OldestActive()
