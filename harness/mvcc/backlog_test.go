@@ -17,7 +17,9 @@ import (
 // reads if nothing happens until then.
 type backlogSize struct{ due, parked, writers, byCSN int }
 
-func backlogOf(s *Store[int]) backlogSize { return backlogIn(s.scope(new(rowKey(0))).rows.stripes) }
+func backlogOf(s *Store[int]) backlogSize {
+	return backlogIn(s.scope(new(rowKey(0)), true).rows.stripes)
+}
 
 func backlogIn[V int | struct{}](stripes []stripe[V]) (n backlogSize) {
 	for i := range stripes {
@@ -63,7 +65,8 @@ func TestVacuumWatchesFewSavepoints(t *testing.T) {
 	for range visitsPerWrite {
 		s.store.Vacuum()
 	}
-	sc, want := s.store.scope(new(rowKey(0))), backlogSize{parked: savepoints, writers: watched + s.store.opt.Stripes}
+	sc := s.store.scope(new(rowKey(0)), true)
+	want := backlogSize{parked: savepoints, writers: watched + s.store.opt.Stripes}
 	if rows, claims := backlogIn(sc.rows.stripes), backlogIn(sc.claims.stripes); rows != want || claims != want {
 		t.Errorf("the backlog has the rows %+v and the claims %+v, want %+v of each", rows, claims, want)
 	}

@@ -141,7 +141,8 @@ func TestCallsOfATransaction(t *testing.T) {
 			}
 		}
 		s.expect("a conflict with an active writer", "Begin Rollback Release", conflict(early))
-		s.expect("the same at read committed", "Retain Begin Status Rollback Release", conflict(s.writing(ReadCommitted, 0)))
+		s.expect("the same at read committed", "Retain Begin Status Rollback Release",
+			conflict(s.writing(ReadCommitted, 0)))
 		s.must(other.Commit())
 		s.expect("a conflict with a committed writer", "Begin Rollback Release", conflict(late))
 
@@ -267,7 +268,7 @@ func TestCallsOfAVacuum(t *testing.T) {
 			t.Helper()
 			got, dirty := 0, 0
 			s.expect("a vacuum after "+when, "OldestRequired Retain Release PruneAborted", func() { got = s.store.Vacuum() })
-			for i, stripes := 0, s.store.scope(new(rowKey(0))).rows.stripes; i < len(stripes); i++ {
+			for i, stripes := 0, s.store.scope(new(rowKey(0)), true).rows.stripes; i < len(stripes); i++ {
 				dirty += len(stripes[i].data.Read().dirty)
 			}
 			if got != removed || dirty != unsettled {

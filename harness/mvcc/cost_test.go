@@ -198,7 +198,7 @@ func TestVacuumCostsAmongManyReaders(t *testing.T) {
 		}
 	}
 	l.pass()
-	waits := l.scope(new(rowKey(0))).rows.stripes[0].data.Read().byCSN
+	waits := l.scope(new(rowKey(0)), true).rows.stripes[0].data.Read().byCSN
 	if l.read > versionsEach*l.writes || cap(waits.readers) > 0 || l.Versions() != 1 {
 		t.Errorf("%d writes cost reads of %d versions; %d versions and room for %d readers are left",
 			l.writes, l.read, l.Versions(), cap(waits.readers))
@@ -307,7 +307,7 @@ func TestIdlePassesKeepHotArrays(t *testing.T) {
 		l.limits.surplus = 0
 		longest, trickle, arrays := 1<<rng.IntN(6), rng.IntN(2), 0
 		write := func(id int) {
-			d := l.scope(new(rowKey(0))).rows.stripes[0].data.Read()
+			d := l.scope(new(rowKey(0)), true).rows.stripes[0].data.Read()
 			before := d.arrays.capacity
 			if l.commit(id); d.arrays.capacity != before {
 				arrays++

@@ -127,8 +127,9 @@
 // An array that is a quarter full counts as in use. With Options.Intervals, the store keeps up to 16 MiB more beside a
 // long reader. These parts are never freed:
 //
-//   - Each collection or tenant that was ever read or written takes 384 bytes for each stripe, or 24 KiB by default.
-//     Every vacuum visits those stripes. Lower Options.Stripes if you have thousands of tenants.
-//   - A deleted row leaves 8 bytes in the index if the rows were inserted in the order of their ids. With
-//     Options.Buried, it keeps an empty version chain. With Options.Unlatched, a row of Fill always takes 256 bytes.
+//   - The first eight collections that are written, and those of Fill, have their own tables. These take 384 bytes for
+//     each stripe, or 24 KiB by default. All other collections and all vaults share one more such set of tables.
+//   - A deleted row of a collection with its own tables leaves 8 bytes in the index if the rows were inserted in the
+//     order of their ids. With Options.Buried, any deleted row keeps an empty version chain. With Options.Unlatched,
+//     a row of Fill always takes 256 bytes.
 package mvcc

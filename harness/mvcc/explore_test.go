@@ -342,6 +342,20 @@ var plainPrograms = []program{
 		}
 	}, faults: []fault.Fault{"store/frees-the-newest-claim", "store/conflict-unasked"}},
 
+	{name: "the first writes of two collections", threads: func(s *store, f *failure) []func() {
+		insert := func(collection string) func() {
+			x, k := f.begin(s, mvcc.Snapshot), mvcc.Row(core.RowKey{Collection: collection})
+			return func() {
+				_, err := x.Put(k, 2)
+				f.check(err)
+				if found, err := x.Get(k); err != nil || !found.OK {
+					f.note("a read of a transaction's own insert returns %+v, %v", found, err)
+				}
+			}
+		}
+		return []func(){insert("a"), insert("b")}
+	}, faults: []fault.Fault{"store/scope-replaces-another"}},
+
 	{name: "write skew", threads: func(s *store, f *failure) []func() {
 		committed := 0
 		skew := func(read, write uint64) func() {
@@ -461,7 +475,8 @@ func TestExploreFaults(t *testing.T) {
 // TestModelFaults: the model-based test and a few fixed cases find the mutants that need no concurrency.
 func TestModelFaults(t *testing.T) {
 	t.Setenv("XIDLAB_LONG", "0") // the quick size must suffice, and TestAgainstModel runs the long one
-	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused|RollbackInManagerBesidePrune)$"
+	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused|" +
+		"RollbackInManagerBesidePrune)$"
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
 		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
@@ -493,6 +508,11 @@ func TestCostFaults(t *testing.T) {
 		"store/rereads-hot-rows":       "TestVacuumCostsFollowWrites",
 		"store/wakes-all-of-a-reader":  "TestReadersWakeOnlyTheirRows",
 		"store/idle-pass-frees-arrays": "TestIdlePassesKeepHotArrays",
+
+		"store/read-makes-tables":   "TestOnlyWritesMakeACollection",
+		"store/tables-unbounded":    "TestScopesKeepOnlyTheirRows",
+		"store/empty-scope-stays":   "TestScopesKeepOnlyTheirRows",
+		"store/index-never-shrinks": "TestShrunkTenantsFreeTheirIndex",
 
 		"store/quiet-store-keeps-arrays":   "TestQuietStoreFreesArraysAfterAnyHistory",
 		"store/trickle-is-not-quiet":       "TestQuietStoreFreesArraysAfterAnyHistory",

@@ -11,14 +11,15 @@ import (
 // of each row, but Fill is several times faster. Nothing else may use the store meanwhile.
 func (s *Store[V]) Fill(collection string, rows int, value V) error {
 	first := Row(core.RowKey{Collection: collection})
-	if rows < 1 || s.scopes.Load().find(first.Scope()) != nil {
+	if rows < 1 || s.scopes.Load().has(&first) {
 		return fmt.Errorf("mvcc: cannot fill %q with %d rows: give a new collection and 1 or more", collection, rows)
 	}
 	t, err := s.Begin(Snapshot)
 	if err != nil {
 		return err
 	}
-	sc := s.scope(&first)
+	sc := &scope[V]{collection: collection}
+	s.addScope(s.scopes.Load(), sc)
 	if s.opt.Unlatched && isWord[V]() {
 		sc.addCopies(rows)
 	}
@@ -48,4 +49,14 @@ func (s *Store[V]) Fill(collection string, rows int, value V) error {
 		}
 	}
 	return nil
+}
+
+// has reports whether the collection of k has its own tables, or chains in the shared ones. It takes no latch.
+func (s *scopes[V]) has(k *Key) bool {
+	for i := 0; s.shared != nil && i < len(s.shared.rows.stripes); i++ {
+		for range s.shared.rows.stripes[i].data.Read().chains.in(k.sharedPlace().prefix()) {
+			return true
+		}
+	}
+	return s.own[k.row.Collection] != nil
 }

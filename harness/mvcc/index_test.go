@@ -13,7 +13,7 @@ func TestIndexMatchesMap(t *testing.T) {
 		for range 200 {
 			p := place{id: 3*rng.Uint64N(8) + 2}
 			if rng.IntN(8) == 0 {
-				p = place{name: "key"}
+				p = place{id: rng.Uint64N(3), name: "key"}
 			}
 			if x.get(p) != want[p] {
 				t.Fatalf("seed %d: the wrong chain at %v", seed, p)

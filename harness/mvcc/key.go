@@ -2,6 +2,8 @@ package mvcc
 
 import (
 	"cmp"
+	"encoding/binary"
+	"strconv"
 
 	"github.com/cespare/xxhash/v2"
 
@@ -67,13 +69,44 @@ func (k Key) Scope() Key {
 	return k
 }
 
-// A place is where a key is in its table.
+// A place is where a key is in its table. A row of a collection with its own tables has only an id. Every other place
+// has a name, whose first id bytes are the prefix of its scope.
 type place struct {
 	id   uint64
 	name string
 }
 
-func (k *Key) place() place { return place{k.row.ID, k.vault.Key} }
+// place returns where k is among the rows of sc.
+func (sc *scope[V]) place(k *Key) place {
+	if sc.shared {
+		return k.sharedPlace()
+	}
+	return place{id: k.row.ID}
+}
+
+func (k *Key) sharedPlace() place {
+	if k.kind == vault {
+		return k.named(k.vault.Key)
+	}
+	return k.named(string(binary.BigEndian.AppendUint64(nil, k.row.ID)))
+}
+
+// named returns the place of a name in the scope of k. No two scopes have the same prefix.
+func (k *Key) named(name string) place {
+	var full string
+	switch v := &k.vault; {
+	case k.kind != vault:
+		full = "c" + k.row.Collection + name
+	case v.NoTenant:
+		full = "v" + v.Collection + name
+	default:
+		full = strconv.Itoa(len(v.Collection)) + ":" + v.Collection + v.Tenant + name
+	}
+	return place{uint64(len(full) - len(name)), full}
+}
+
+// prefix returns the prefix of p's scope, or "" if p has no name.
+func (p place) prefix() string { return p.name[:min(p.id, uint64(len(p.name)))] }
 
 func (p place) compare(q place) int {
 	return cmp.Or(cmp.Compare(p.id, q.id), cmp.Compare(p.name, q.name))
@@ -86,11 +119,14 @@ func (p place) hash() uint64 {
 	return xxhash.Sum64String(p.name)
 }
 
-// at returns the key at p of the table that scope names.
+// at returns the key at p, which is a place in scope.
 func (scope Key) at(p place) Key {
-	if scope.kind == collection {
-		return Row(core.RowKey{Collection: scope.row.Collection, ID: p.id})
+	if scope.kind == vault {
+		scope.vault.Key, scope.vault.Whole = p.name[p.id:], false
+		return scope
 	}
-	scope.vault.Key, scope.vault.Whole = p.name, false
-	return scope
+	if p.name != "" {
+		p.id = binary.BigEndian.Uint64([]byte(p.name[p.id:]))
+	}
+	return Row(core.RowKey{Collection: scope.row.Collection, ID: p.id})
 }

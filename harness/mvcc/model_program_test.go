@@ -89,6 +89,9 @@ func modelSetup(seed uint64) setup {
 	for i := range s.stores {
 		s.stores[i].reread = oneOf(rng, 0, 2, 32)
 	}
+	for i := range s.stores {
+		s.stores[i].tables = oneOf(rng, 0, fewScopes, fewScopes)
+	}
 	return s
 }
 

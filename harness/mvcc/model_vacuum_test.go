@@ -28,7 +28,7 @@ func (m *model) vacuum(_ *client, arg int) {
 		m.noMark("is left after the vacuum", func(x core.Xid, _ hint, deleter bool) bool {
 			return m.aborted[x] || x == undone || deleter && x < bound
 		})
-		sc := m.store.scope(new(m.key(0)))
+		sc := m.store.scope(new(m.key(0)), false)
 		checkChains(&sc.rows)
 		checkChains(&sc.claims)
 		m.checkGroups(&sc.rows, points)
@@ -170,7 +170,7 @@ func checkChains[V int | struct{}](t *table[V]) (versions int) {
 
 // noMark checks that no creator or deleter of a row or a claim is wrong.
 func (m *model) noMark(fault string, wrong func(x core.Xid, h hint, deleter bool) bool) {
-	sc := m.store.scope(new(m.key(0)))
+	sc := m.store.scope(new(m.key(0)), false)
 	if x := max(findMark(&sc.rows, wrong), findMark(&sc.claims, wrong)); x != core.None {
 		panic(fmt.Sprintf("a mark of xid %d %s", x, fault))
 	}
@@ -232,7 +232,7 @@ func (m *model) checkRows() {
 		rows, names = rows+min(m.rows[id].value, 1), names+len(m.rows[id].name)
 	}
 	m.commit(c, 0)
-	sc := m.store.scope(new(m.key(0)))
+	sc := m.store.scope(new(m.key(0)), false)
 	if versions, claims := m.store.Versions(), checkChains(&sc.claims); versions != rows || claims != names {
 		panic(fmt.Sprintf("%d versions of %d rows and %d claims of %d keys are left", versions, rows, claims, names))
 	}

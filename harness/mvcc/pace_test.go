@@ -20,7 +20,9 @@ func newBatchLoad(name string) *load {
 	return l
 }
 
-func (l *load) stripe() *striped[int] { return l.scope(new(rowKey(0))).rows.stripes[0].data.Read() }
+func (l *load) stripe() *striped[int] {
+	return l.scope(new(rowKey(0)), true).rows.stripes[0].data.Read()
+}
 
 // spareVersions returns the unused room in the arrays of the rows.
 func (l *load) spareVersions() int64 {

@@ -1,6 +1,7 @@
 package mvcc
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -32,8 +33,9 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 		return f, err
 	}
 	defer t.endStatement()
-	p := k.place()
-	st := t.s.scope(&k).rows.stripe(p)
+	sc := t.s.scope(&k, false)
+	p := sc.place(&k)
+	st := sc.rows.stripe(p)
 	st.latch.Lock()
 	defer st.latch.Unlock()
 	f.Key = k
@@ -48,12 +50,13 @@ func (t *Txn[V]) Value(k *Key) (value V, ok bool, err error) {
 		f, err := t.Get(*k)
 		return f.Value, f.OK, err
 	}
-	sc, p := t.s.scope(k), k.place()
-	if r := sc.filled(p); r != nil {
+	sc := t.s.scope(k, false)
+	if r := sc.filled(place{id: k.row.ID}); r != nil {
 		if word, ok := t.readCopy(&r.copy); ok {
 			return fromWord[V](word), true, nil
 		}
 	}
+	p := sc.place(k)
 	st := sc.rows.stripe(p)
 	st.latch.Lock()
 	defer st.latch.Unlock()
@@ -116,11 +119,12 @@ func (t *Txn[V]) Scan(scope Key) (all []Found[V], err error) {
 		return nil, err
 	}
 	defer t.endStatement()
-	rows := &t.s.scope(&scope).rows
+	sc := t.s.scope(&scope, false)
+	rows, prefix := &sc.rows, sc.place(&scope).prefix()
 	for i := range rows.stripes {
 		st := &rows.stripes[i]
 		st.latch.Lock()
-		for p, c := range st.data.Read().chains.all() {
+		for p, c := range st.data.Read().chains.in(prefix) {
 			f := Found[V]{Key: scope.at(p)}
 			if f.read(c, t); f.OK || t.s.opt.Buried {
 				all = append(all, f)
@@ -128,7 +132,9 @@ func (t *Txn[V]) Scan(scope Key) (all []Found[V], err error) {
 		}
 		st.latch.Unlock()
 	}
-	slices.SortFunc(all, func(a, b Found[V]) int { return a.Key.place().compare(b.Key.place()) })
+	slices.SortFunc(all, func(a, b Found[V]) int {
+		return cmp.Or(cmp.Compare(a.Key.row.ID, b.Key.row.ID), cmp.Compare(a.Key.vault.Key, b.Key.vault.Key))
+	})
 	return all, t.failed
 }
 

@@ -34,7 +34,7 @@ func (t *Txn[V]) delayPrunes() error {
 	}
 	t.delays = true
 	if t.level == Serializable && !t.sees(t.xid) { // this xid is older than the guard, so it may be pruned already
-		t.failed = errors.Join(fmt.Errorf("mvcc: xid %d is %w; call Rollback", uint64(t.xid), core.ErrNotActive), t.failed)
+		t.failed = fmt.Errorf("mvcc: xid %d is %w; call Rollback", uint64(t.xid), core.ErrNotActive)
 	}
 	return t.failed
 }

@@ -1,9 +1,6 @@
 package mvcc
 
-import (
-	"maps"
-	"unsafe"
-)
+import "unsafe"
 
 // A usage tells the vacuum whether the store holds too much memory.
 //
@@ -52,8 +49,7 @@ func (p *pace) next(written int64) int64 {
 // measure follows each sweep of the stripe.
 func (d *striped[V]) measure(u *usage) {
 	perVersion, perEntry := int64(unsafe.Sizeof(version[V]{})), int64(unsafe.Sizeof(waiter[entry[V]]{}))
-	entries := beyondSlack(cap(d.dirty), len(d.dirty)) + beyondSlack(cap(d.horizon.waiters), len(d.horizon.waiters)) +
-		beyondSlack(int(d.chains.peak), len(d.chains.sparse)) // a slot of the map is about as large as an entry
+	entries := beyondSlack(cap(d.dirty), len(d.dirty)) + beyondSlack(cap(d.horizon.waiters), len(d.horizon.waiters))
 	if w := d.byCSN; w != nil {
 		entries += beyondSlack(cap(w.ahead.waiters)+cap(w.readers), len(w.ahead.waiters)+len(w.readers))
 	}
@@ -142,9 +138,6 @@ func (t *table[V]) trim() {
 		}
 		if beyondSlack(d.arrays.capacity, d.arrays.used) > 0 {
 			d.arrays.trim()
-		}
-		if x := &d.chains; beyondSlack(int(x.peak), len(x.sparse)) > 0 {
-			x.sparse, x.peak = maps.Collect(maps.All(x.sparse)), 0 // maps.Clone would keep the capacity
 		}
 		st.latch.Unlock()
 	}

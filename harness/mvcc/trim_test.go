@@ -74,7 +74,7 @@ func TestHotRowKeepsItsArray(t *testing.T) {
 				s.must(putAlone(s.store, 0))
 			}
 			s.store.Vacuum()
-			row := s.store.scope(new(rowKey(0))).rows.stripes[0].data.Read().chains.get(place{})
+			row := s.store.scope(new(rowKey(0)), true).rows.stripes[0].data.Read().chains.get(place{})
 			if (cap(row.versions) > inlineVersions) != c.keeps {
 				t.Errorf("%s: vacuum %d, after %d writes, leaves room for %d versions",
 					name, i, c.writes, cap(row.versions))

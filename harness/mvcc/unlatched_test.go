@@ -33,10 +33,11 @@ func TestUnlatchedReadsUseTheCopy(t *testing.T) {
 		}
 		reads := func(x *Txn[int64], want int64) {
 			t.Helper()
-			if word, ok := x.readCopy(&s.scope(&k).filled(k.place()).copy); !ok || fromWord[int64](word) != want {
+			r := s.scope(&k, true).filled(place{id: k.row.ID})
+			if word, ok := x.readCopy(&r.copy); !ok || fromWord[int64](word) != want {
 				t.Fatalf("%s: the copy answers %d, %v; want %d", v.Name, int64(word), ok, want)
 			}
-			latch := &s.scope(&k).rows.stripe(k.place()).latch
+			latch := &s.scope(&k, true).rows.stripe(place{id: k.row.ID}).latch
 			latch.Lock() // Value would wait for ever if it needed that
 			defer latch.Unlock()
 			if got, ok, err := x.Value(&k); got != want || !ok || err != nil {
@@ -70,7 +71,7 @@ func copies[V int64 | string](opt Options) int {
 	var zero V
 	s := Open[V](epoch.New(), opt)
 	wantError(s.Fill("c", 3, zero), nil)
-	return len(s.scope(new(Collection("c"))).filledRows)
+	return len(s.scope(new(Collection("c")), true).filledRows)
 }
 
 func TestOnlyWordsGetCopies(t *testing.T) {
