@@ -184,9 +184,11 @@ func TestBackupWithoutNewRows(t *testing.T) {
 	put(t, db, "row", "saved")
 	_, since := backup(t, db, 0)
 	must(t, db.Update(func(*badger.Txn) error { return nil }))
-	if file, next := backup(t, db, since); file.Len() > 0 || next != since {
-		t.Errorf("the backup since %d gives %d bytes up to %d", since, file.Len(), next)
+	file, next := backup(t, db, since)
+	if next != since {
+		t.Errorf("the backup since %d goes up to %d", since, next)
 	}
+	expectVersions(t, restore(t, small(t.TempDir()), file))
 	must(t, db.Close())
 	if _, err := db.Backup(io.Discard, 0); !errors.Is(err, badger.ErrDBClosed) {
 		t.Errorf("a backup after Close returns %v", err)
@@ -220,20 +222,94 @@ func TestRefusedRestoreChangesNothing(t *testing.T) {
 	expectRows(t, restore(t, o), "row=kept")
 }
 
-// The newest versions are dropped, so the timestamps start lower after reopening.
-func TestBackupRefusesARepeatedTimestamp(t *testing.T) {
-	o := small(t.TempDir())
-	db := restore(t, o)
-	for _, key := range []string{"row", "dropped", "dropped"} {
-		put(t, db, key, "old")
+// Each removal takes the newest versions, and leaves no record after the reopening.
+func TestIncrementalBackupAfterRemovalAndReopening(t *testing.T) {
+	remove := func(db *DB) error { return db.Update(func(txn *badger.Txn) error { return txn.Delete([]byte("old")) }) }
+	expire := func(db *DB) error {
+		expired := &badger.Entry{Key: []byte("old"), ExpiresAt: 1}
+		return db.Update(func(txn *badger.Txn) error { return txn.SetEntry(expired) })
 	}
-	_, since := backup(t, db, 0)
-	must(t, db.Badger().DropPrefix([]byte("dropped")))
-	must(t, db.Close())
+	for name, c := range map[string]struct {
+		remove func(*DB) error
+		left   []string
+	}{
+		"delete":     {remove, []string{"kept=full"}},
+		"expiry":     {expire, []string{"kept=full"}},
+		"DropPrefix": {func(db *DB) error { return db.Badger().DropPrefix([]byte("old")) }, []string{"kept=full"}},
+		"DropAll":    {func(db *DB) error { return db.Badger().DropAll() }, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := small(t.TempDir())
+			db := restore(t, o)
+			put(t, db, "kept", "full")
+			put(t, db, "old", "full")
+			full, since := backup(t, db, 0)
+			files := []*bytes.Buffer{full}
+			expectRestored := func(want ...string) {
+				t.Helper()
+				var file *bytes.Buffer
+				file, since = backup(t, db, since)
+				files = append(files, file)
+				var readers []io.Reader
+				for _, file := range files {
+					readers = append(readers, bytes.NewReader(file.Bytes()))
+				}
+				expectRows(t, restore(t, small(t.TempDir()), readers...), slices.Concat(c.left, want)...)
+			}
+			must(t, errors.Join(c.remove(db), db.Close()))
+			db = restore(t, o)
+			expectVersions(t, db, c.left...)
+			expectRestored()
+			put(t, db, "new", "later")
+			expectRestored("new=later")
+			put(t, db, "old", "again")
+			expectRestored("new=later", "old=again")
+		})
+	}
+}
+
+// The restored database loses its newest version before it has made a backup of its own.
+func TestRestoredDatabaseContinuesTheBackups(t *testing.T) {
+	source, o := restore(t, small(t.TempDir())), small(t.TempDir())
+	put(t, source, "kept", "full")
+	put(t, source, "old", "full")
+	full, since := backup(t, source, 0)
+	db := restore(t, o, bytes.NewReader(full.Bytes()))
+	must(t, errors.Join(db.Badger().DropPrefix([]byte("old")), db.Close()))
 	db = restore(t, o)
-	put(t, db, "row", "new")
-	if _, err := db.Backup(io.Discard, since); err == nil {
-		t.Error("an incremental backup succeeds without the update")
+	put(t, db, "new", "later")
+	must(t, db.Close())
+	incremental, _ := backup(t, restore(t, o.WithReadOnly(true)), since)
+	expectRows(t, restore(t, small(t.TempDir()), full, incremental), "kept=full", "new=later")
+}
+
+func TestOlderListDeletesNoNewerRow(t *testing.T) {
+	db := restore(t, small("").WithInMemory(true))
+	put(t, db, "a", "full")
+	full, since := backup(t, db, 0)
+	older, since := backup(t, db, since)
+	put(t, db, "b", "later")
+	newer, _ := backup(t, db, since)
+	expectRows(t, restore(t, small(t.TempDir()), full, newer, older), "a=full", "b=later")
+}
+
+func TestTruncatedListOfKeys(t *testing.T) {
+	db := restore(t, small("").WithInMemory(true))
+	put(t, db, "row", "saved")
+	full, since := backup(t, db, 0)
+	list, _ := backup(t, db, since)
+	for n := 1; n < list.Len(); n++ {
+		cut := bytes.NewReader(list.Bytes()[:n])
+		if db, err := Restore(small("").WithInMemory(true), Pipeline, bytes.NewReader(full.Bytes()), cut); err == nil {
+			t.Errorf("Restore accepts %d of %d bytes", n, list.Len())
+			must(t, db.Close())
+		}
+	}
+}
+
+func TestBackupRefusesAFutureTimestamp(t *testing.T) {
+	if _, err := restore(t, small(t.TempDir())).Backup(io.Discard, 1); err == nil {
+		t.Error("an empty database accepts the timestamp of another one's backup")
 	}
 }
 

@@ -4,10 +4,16 @@
 package managed
 
 import (
+	"bufio"
+	"bytes"
+	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -36,7 +42,8 @@ type DB struct {
 
 	updates    atomic.Uint64
 	discarding sync.Mutex
-	discarded  uint64 // under discarding
+	discarded  uint64     // under discarding
+	recording  sync.Mutex // see record
 }
 
 // Open opens or creates a database, as in Open(badger.DefaultOptions(dir), Pipeline).
@@ -55,24 +62,118 @@ func Restore(o badger.Options, start func(recovered uint64) Engine, backups ...i
 		return nil, errors.Join(fmt.Errorf("%s already has rows; restore into an empty directory", o.Dir), db.Close())
 	}
 	for i, backup := range backups {
-		if err := load(db, backup); err != nil {
+		if err := load(db, backup, i == len(backups)-1); err != nil {
 			return nil, errors.Join(fmt.Errorf("loading backup %d: %w", i+1, err), db.Close())
 		}
 	}
 	// Badger has dropped any partly written commit from its log. An engine that began at 0 would show no row.
-	recovered := db.MaxVersion()
+	recovered, err := record(db, db.MaxVersion())
+	if err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
 	db.SetDiscardTs(recovered)
 	return &DB{badger: db, engine: start(recovered), discarded: recovered}, nil
 }
 
-func load(db *badger.DB, backup io.Reader) (err error) {
+// record raises the timestamp in the file TIMESTAMP to ts, and returns the result. A compaction can remove Badger's
+// newest versions. Without the file, commits after a reopening could then repeat the timestamps of a backup.
+func record(db *badger.DB, ts uint64) (uint64, error) {
+	if db.Opts().InMemory {
+		return ts, nil
+	}
+	name := filepath.Join(db.Opts().Dir, "TIMESTAMP")
+	if old, err := os.ReadFile(name); len(old) == 8 {
+		ts = max(ts, binary.BigEndian.Uint64(old))
+	} else if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return 0, err
+	}
+	if db.Opts().ReadOnly {
+		return ts, nil
+	}
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE, 0o666) // overwrites in place, so a crash leaves one value
+	if err != nil {
+		return 0, err
+	}
+	// The sync of Badger keeps a crash from losing commits that a backup has.
+	return ts, errors.Join(binary.Write(file, binary.BigEndian, ts), file.Sync(), file.Close(), db.Sync())
+}
+
+func load(db *badger.DB, backup io.Reader, last bool) (err error) {
 	defer func() {
 		if p := recover(); p != nil { // Badger takes the first bytes of any file for a length
 			err = fmt.Errorf("it is damaged, or no backup of Badger: %v", p)
 		}
 	}()
+	r := bufio.NewReader(backup)
+	if head, err := r.Peek(itemHead); err != nil && err != io.EOF {
+		return err
+	} else if last && len(head) == itemHead && bytes.HasSuffix(head, []byte(itemTag)) {
+		if err := deleteUnlisted(db, r); err != nil {
+			return err
+		}
+	}
 	const pendingWrites = 16
-	return db.Load(backup, pendingWrites)
+	return db.Load(r, pendingWrites)
+}
+
+// An incremental backup starts with a list of items: its timestamp, the keys of all rows in order, and an empty item.
+// The list reveals the deletes of which a compaction or a drop has left no record. Each item is a message of Badger's
+// format with only the unknown protobuf field 2047, so Badger's Load skips it.
+const (
+	itemTag  = "\xfa\x7f"
+	itemHead = 8 + len(itemTag) // the size of the message comes first
+)
+
+func writeKeys(w io.Writer, txn *badger.Txn) error {
+	out := bufio.NewWriter(w) // keeps the first error for Flush
+	write := func(item []byte) {
+		message := append(binary.AppendUvarint([]byte(itemTag), uint64(len(item))), item...)
+		_, _ = out.Write(append(binary.LittleEndian.AppendUint64(nil, uint64(len(message))), message...))
+	}
+	write(binary.BigEndian.AppendUint64(nil, txn.ReadTs()))
+	rows := txn.NewIterator(badger.IteratorOptions{})
+	defer rows.Close()
+	for rows.Rewind(); rows.Valid(); rows.Next() {
+		write(rows.Item().Key())
+	}
+	write(nil)
+	return out.Flush()
+}
+
+func readItem(r *bufio.Reader) ([]byte, error) {
+	_, headErr := r.Discard(itemHead)
+	size, sizeErr := binary.ReadUvarint(r)
+	item := make([]byte, uint16(size)) // no key of Badger is longer
+	_, err := io.ReadFull(r, item)
+	return item, cmp.Or(headErr, sizeErr, err)
+}
+
+// deleteUnlisted deletes the rows that are older than a list, and missing from it. Only the last backup's list may be
+// used, because a later backup could have a row at the version of such a delete.
+func deleteUnlisted(db *badger.DB, list *bufio.Reader) error {
+	ts, err := readItem(list)
+	if err != nil {
+		return err
+	}
+	txn, deletes := db.NewTransactionAt(binary.BigEndian.Uint64(ts), false), db.NewManagedWriteBatch()
+	defer txn.Discard()
+	defer deletes.Cancel()
+	rows := txn.NewIterator(badger.IteratorOptions{})
+	defer rows.Close()
+	for rows.Rewind(); ; {
+		listed, err := readItem(list)
+		for ; err == nil && rows.Valid(); rows.Next() {
+			row := rows.Item()
+			if order := bytes.Compare(row.Key(), listed); order > 0 && len(listed) > 0 {
+				break
+			} else if order != 0 {
+				err = deletes.DeleteAt(row.KeyCopy(nil), row.Version()+1)
+			}
+		}
+		if err != nil || len(listed) == 0 {
+			return cmp.Or(err, deletes.Flush())
+		}
+	}
 }
 
 // Badger returns the database for maintenance, such as Sync, Flatten, DropPrefix or RunValueLogGC. The following
@@ -128,15 +229,20 @@ func (db *DB) Update(body func(*badger.Txn) error) error {
 // Backup writes the versions above since from one snapshot, in Badger's format. Give 0 for a full backup. Give the
 // result, without adding 1, for the next incremental one.
 //
-// As in Badger, a compaction can remove the record of a delete, and an incremental backup then misses that delete.
-// If that record was the newest version, timestamps repeat after reopening, and the backup also misses those updates.
-// So take a full backup after deletes, DropPrefix or DropAll.
+// An incremental backup also lists the keys of all rows, from which [Restore] learns of every delete and drop.
+// Badger's own Load ignores that list.
 func (db *DB) Backup(w io.Writer, since uint64) (next uint64, err error) {
 	err = db.View(func(txn *badger.Txn) (err error) { // the reader keeps the snapshot's versions from being discarded
 		if txn.ReadTs() < since {
 			return fmt.Errorf("the database is at version %d, below %d; take a full backup", txn.ReadTs(), since)
 		}
-		if txn.ReadTs() > since { // a stream at 0 panics
+		db.recording.Lock()
+		_, err = record(db.badger, txn.ReadTs())
+		db.recording.Unlock()
+		if err == nil && since > 0 {
+			err = writeKeys(w, txn)
+		}
+		if err == nil && txn.ReadTs() > since { // a stream at 0 panics
 			stream := db.badger.NewStreamAt(txn.ReadTs())
 			stream.SinceTs = since
 			next, err = stream.Backup(w, since)
