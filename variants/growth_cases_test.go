@@ -27,6 +27,14 @@ var growthCases = []struct {
 		guards := collect(n, func() core.Guard { abortOne(m); return m.Retain(core.None) })
 		return timeAfterGC(n, func(i int) { guards[i].Release(); m.OldestRequired() })
 	}},
+	{"commit-owner+required", 500, "ns", func(m fullManager, n int) float64 {
+		xs := beginOwners(m, n)
+		return timeAfterGC(n, func(i int) { must(m.Commit(xs[i])); m.OldestRequired() })
+	}},
+	{"snapshot-again-beside-owners", 500, "ns", func(m fullManager, n int) float64 {
+		xs := arrange(beginOwners(m, n), shuffled)
+		return timeAfterGC(n, func(i int) { sink = m.Snapshot(xs[i]) })
+	}},
 	{"release-many-prunes", 1000, "ns", func(m fullManager, n int) float64 {
 		guards := retainWithPrunes(m, n)
 		return timeAfterGC(n, func(i int) { guards[i].Release() })
@@ -245,4 +253,13 @@ func arrange[T core.Xid | core.Guard](all []T, o order) []T {
 		rand.New(rand.NewPCG(1, 1)).Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	}
 	return all
+}
+
+// beginOwners begins n transactions, each with a snapshot.
+func beginOwners(m fullManager, n int) []core.Xid {
+	return collect(n, func() core.Xid {
+		x := m.Begin()
+		m.Snapshot(x)
+		return x
+	})
 }

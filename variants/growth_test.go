@@ -44,7 +44,8 @@ const (
 //   - A snapshot of sharded reads every shard. After a long transaction has finished, it copies that shard's list.
 //   - In procarray and readview, a finish out of order is linear in the active xids, as in their designs. A connection
 //     that is busy when a burst ends keeps its copies for about a dozen more snapshots.
-//   - A horizon of procarray may read the oldest guard's whole list, which is unsorted.
+//   - A horizon of procarray reads every slot, and may read the oldest snapshot's whole list, which is unsorted.
+//   - A transaction's snapshot in readview copies the active xids, as in its design.
 //   - In commitcache, a search over a long range of xids reads the whole cache and the map of old commits.
 func BenchmarkGrowth(b *testing.B) {
 	for _, c := range growthCases {

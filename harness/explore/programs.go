@@ -144,6 +144,8 @@ var plainPrograms = []Program{
 		About: "an xid from AllocateCommitted is invisible to a later snapshot, or is handed out twice"},
 	{Name: "allocate-two", Text: "AllocateCommitted || AllocateCommitted || Snapshot Snapshot",
 		About: "readers see two AllocateCommitted xids in opposite orders"},
+	{Name: "allocate-two-guard", Text: "AllocateCommitted || AllocateCommitted || Snapshot Retain",
+		About: "a guard that reuses a view includes an xid that was allocated after that view"},
 	{Name: "allocate-guessed", Text: "AllocateCommitted || Rollback(1)",
 		About: "AllocateCommitted returns an xid that another thread guessed and rolled back"},
 

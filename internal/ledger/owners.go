@@ -16,7 +16,7 @@ import (
 type Owners[S any] struct {
 	list []Owned[S]
 	head int        // the entries before it are free, and cleared
-	seen []core.Xid // a hash set of the owners in list, with linear probing; at most half full
+	seen []core.Xid // a hash set of the owners in list but the last, with linear probing; at most half full
 }
 
 // An Owned is the first snapshot of a transaction.
@@ -28,23 +28,30 @@ type Owned[S any] struct {
 
 // Add enters a snapshot of the active x, unless x has an entry. No entry has a later instant.
 func (o *Owners[S]) Add(x core.Xid, at uint64, state S, active func(core.Xid) bool) {
+	if n := len(o.list); n > 0 {
+		last := &o.list[n-1]
+		if last.Owner == x || n > 1 && *o.cell(x) == x {
+			return
+		}
+		if !active(last.Owner) {
+			last.Owner, last.At, last.State = x, at, state
+			return
+		}
+	}
 	if 2*len(o.list) >= len(o.seen) {
 		o.Sweep(active)
 	}
-	if o.note(x) {
-		o.list = append(o.list, Owned[S]{x, at, state})
+	if n := len(o.list); n > 0 {
+		*o.cell(o.list[n-1].Owner) = o.list[n-1].Owner
 	}
+	o.list = append(o.list, Owned[S]{x, at, state})
 }
 
-// note adds x to the hash set, and reports whether it is new there.
-func (o *Owners[S]) note(x core.Xid) bool {
+// cell returns the cell of the hash set that has x, or else the empty one where x belongs.
+func (o *Owners[S]) cell(x core.Xid) *core.Xid {
 	for i := uint64(x) * 0x9e3779b97f4a7c15 >> 32; ; i++ { // Fibonacci hashing
-		switch cell := &o.seen[i&uint64(len(o.seen)-1)]; *cell {
-		case x:
-			return false
-		case core.None:
-			*cell = x
-			return true
+		if cell := &o.seen[i&uint64(len(o.seen)-1)]; *cell == x || *cell == core.None {
+			return cell
 		}
 	}
 }
@@ -70,18 +77,13 @@ func (o *Owners[S]) Sweep(active func(core.Xid) bool) {
 	}
 	o.seen = o.seen[:size]
 	clear(o.seen)
-	for i := range o.list {
-		o.note(o.list[i].Owner)
+	for i := range n - 1 {
+		*o.cell(o.list[i].Owner) = o.list[i].Owner
 	}
 }
 
-// Trim is Sweep for a caller that has finished a transaction, after which so many are active. It does nothing unless
-// most entries must be free.
-func (o *Owners[S]) Trim(open int, active func(core.Xid) bool) {
-	if len(o.list) > 2*open {
-		o.Sweep(active)
-	}
-}
+// Crowded reports whether a Sweep is due after a finish, because so few transactions are open that most entries are free.
+func (o *Owners[S]) Crowded(open int) bool { return len(o.list) > 2*open }
 
 // Oldest returns the oldest entry that is not free, or nil. The result is valid until the next call of a method.
 func (o *Owners[S]) Oldest(active func(core.Xid) bool) *Owned[S] {

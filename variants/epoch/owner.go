@@ -2,43 +2,33 @@ package epoch
 
 import (
 	"xidlab/core"
+	"xidlab/variants/epoch/internal/commitlog"
 	"xidlab/variants/epoch/internal/guards"
 	"xidlab/variants/epoch/internal/status"
 )
 
-// ownedSnapshot is Snapshot for a transaction, whose first snapshot takes a slot in [guards.Owners]. The later ones
-// hide no more, so they only have to find out that there is a slot.
+// ownedSnapshot is the slow path of Snapshot for a transaction, whose first snapshot takes a slot in [guards.Owners].
+// The later ones hide no more, so they only have to find out that there is a slot.
 //
 // Usually it is the last slot of the caller's place. Otherwise the transaction has searched for a slot, and noted that
 // in its segment. Only a transaction above the slot's last owner may take that slot without a note. So a long
 // transaction cannot collect the slots that short ones leave behind.
-func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid) {
-	owners := m.guards.Owners()
-	if owners == nil {
-		owners = m.guards.OpenOwners(m.finished)
-	}
-	place := owners.Place()
+func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid, place *guards.Place) {
 	s, segment := place.Slot(), m.log.Current().Segment(self)
-	last := s.Owner()
-	if last == self || segment.IsOwner(self) { // before the capture, so the slot has an older CSN
+	switch tenant := s.Tenant(); {
+	case hasSlot(segment, tenant, self):
 		d, owner, low, xmax, csn := m.snapshotParts(self)
 		core.SetSnapshot(snap, d, owner, low, xmax, csn)
-		return
-	}
-	if last < self {
-		if claim, ok := s.Abandoned(); ok { // I7: the claim precedes the capture
-			d, owner, low, xmax, csn := m.snapshotParts(self)
-			if owner == core.None || s.Own(claim, csn, owner) {
-				core.SetSnapshot(snap, d, owner, low, xmax, csn)
-				return
-			}
-		}
-	}
-	if last < self && s.TryClaim() {
+	case tenant.Owner() < self && s.Reclaim():
 		m.own(snap, self, s)
-	} else if m.own(snap, self, owners.Search(place)) {
+	case m.own(snap, self, m.guards.Owners().Search(place)):
 		segment.NoteOwner(self)
 	}
+}
+
+// hasSlot reports whether x is known to have a slot. The caller asks before its capture, so the slot has an older CSN.
+func hasSlot(s *commitlog.Segment, tenant guards.Tenant, x core.Xid) bool {
+	return tenant.Owner() == x || s.IsOwner(x)
 }
 
 // own takes a snapshot for self, and announces it in the slot that the caller has claimed. If self is not active, it
@@ -58,11 +48,15 @@ func (m *Manager) own(snap *core.Snapshot, self core.Xid, s *guards.Slot) bool {
 
 // finished is the [guards.Finished] of m. It does not push, because a late answer only delays a vacuum.
 func (m *Manager) finished(x core.Xid, csn uint64) bool {
-	if s := m.log.Cached(x); s.Has(x) {
-		if w := status.Word(m.log.Cell(s, x).Load()); w.CSN() > csn && !w.Unfinished() {
-			return true // I3; if the array was reused, x has finished too
-		}
-	}
 	_, _, w := m.log.Load(x)
 	return !w.Unfinished() && m.clock.Now() > csn // a Snapshot that raced with the finish may have the same CSN
+}
+
+// finishedIn is finished for the usual case, in which s has the word of x. It may miss any other.
+func (m *Manager) finishedIn(s *commitlog.Segment, x core.Xid, csn uint64) bool {
+	if !s.Has(x) {
+		return false
+	}
+	w := status.Word(m.log.Cell(s, x).Load())
+	return w.CSN() > csn && !w.Unfinished() // I3; if the array was reused, x has finished too
 }

@@ -9,10 +9,25 @@ import (
 
 // Snapshot returns a snapshot that is protected until self finishes. Snapshot(None) is unprotected, allocates nothing,
 // and usually only reads shared memory. It retries if xids were allocated or the commit log was reorganized meanwhile.
-// A transaction's first snapshot also takes a slot, usually with one CAS and one store on the caller's own cache line.
+// A transaction's first snapshot also takes a slot, usually with one CAS on the caller's own cache line.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	if self != core.None {
-		m.ownedSnapshot(&snap, self)
+		owners := m.guards.Owners()
+		if owners == nil {
+			owners = m.guards.OpenOwners(m.finished)
+		}
+		place, s := owners.Place(), m.log.Cached(self)
+		slot := place.Slot()
+		tenant := slot.Tenant() // I7: the claim precedes the capture
+		has, last := hasSlot(s, tenant, self), tenant.Owner()
+		if at, ok := tenant.CSN(); has || ok && last < self && s.Has(self) && m.finishedIn(s, last, at) {
+			d, owner, low, xmax, csn := m.snapshotParts(self)
+			if has || owner == core.None || slot.Own(tenant.Claim(), csn, owner) {
+				core.SetSnapshot(&snap, d, owner, low, xmax, csn)
+				return snap
+			}
+		}
+		m.ownedSnapshot(&snap, self, place)
 		return snap
 	}
 	// This is a copy of snapshotParts. Calling that instead makes BenchmarkOps/snapshot take 1.09 times as long.

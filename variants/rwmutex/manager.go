@@ -56,6 +56,7 @@ type state struct {
 	aborts ledger.Aborts
 	pins   ledger.Pins
 
+	untidy   bool          // owners has more than one entry, or one with a copy of the active set
 	answered core.Xid      // the largest horizon that was ever answered
 	pruned   uint64        // the instant of the last PruneAborted
 	forgot   uint64        // the instant when something was last forgotten

@@ -22,7 +22,9 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	s := m.state.Write()
 	m.captureInto(&snap, s, self)
 	if _, owner, _, _, _ := snap.Parts(); owner != core.None {
-		s.owners.Add(owner, s.now, walkOf(&snap), s.active.Has)
+		w := walkOf(&snap)
+		s.owners.Add(owner, s.now, w, s.active.Has)
+		s.untidy = s.untidy || w.view != nil || s.owners.Len() > 1
 	}
 	m.mu.Unlock()
 	return snap
@@ -30,8 +32,15 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 
 // trimOwners follows a finish, so that no entry keeps its copy of the active set for long. It needs the lock for writing.
 func (s *state) trimOwners() {
-	if s.owners.Len() > 0 {
-		s.owners.Trim(s.active.Len(), s.active.Has)
+	if s.untidy {
+		s.sweepOwners()
+	}
+}
+
+func (s *state) sweepOwners() {
+	if s.owners.Crowded(s.active.Len()) {
+		s.owners.Sweep(s.active.Has)
+		s.untidy = s.owners.Len() > 0
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/ledger"
 )
 
 // AllocateCommitted implements [core.CommittedAllocator] as a Begin followed by a
@@ -23,9 +22,6 @@ func (m *Manager) Commit(x core.Xid) error { return m.commitOne(x, core.None) }
 
 // commitOne commits x. The caller knows that every Xid below allocated is allocated.
 func (m *Manager) commitOne(x, allocated core.Xid) error {
-	if x%ledger.TrimEvery == 0 {
-		m.trimOwners(x)
-	}
 	s := m.shard(x)
 	s.mu.Lock()
 	if f := s.fates.Read(); f.registered.Len() > 0 && f.registered.Has(x) { // isRegistered, without a call
@@ -52,9 +48,6 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 
 // Rollback implements [core.Manager] in O(log n) amortised.
 func (m *Manager) Rollback(x core.Xid) error {
-	if x%ledger.TrimEvery == 0 {
-		m.trimOwners(x)
-	}
 	s := m.shard(x)
 	for {
 		s.mu.Lock()

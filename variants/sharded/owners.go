@@ -19,6 +19,9 @@ func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid) {
 		}
 	}
 	home.mu.Unlock()
+	if self%ledger.TrimEvery == 0 {
+		m.trimOwners(self)
+	}
 }
 
 // has reports whether x, which is not None, was unfinished for the snapshot.
@@ -31,8 +34,8 @@ func crowded(owners *ledger.Owners[hidden], h hidden) bool {
 	return owners.Len() > ledger.MaxSpares || owners.Len() > 0 && h.view != nil && h.view.backlog.large()
 }
 
-// trimOwners frees the entries of a burst, even if no snapshot or horizon follows it. Some commits and rollbacks call
-// it with their xid, and hold no lock. A pass reads every entry, so the next one waits for half as many xids.
+// trimOwners frees the entries of a burst in every guard shard, even if no horizon follows it. A pass reads every
+// entry, so the next one waits for half as many xids.
 func (m *Manager) trimOwners(x core.Xid) {
 	if from := m.trimFrom.Load(); uint64(x) < from || x >= m.bound() || !m.trimFrom.CompareAndSwap(from, uint64(noXid)) {
 		return

@@ -2,6 +2,7 @@ package guards
 
 import (
 	"xidlab/core"
+	"xidlab/internal/sync/atomic"
 	"xidlab/variants/epoch/internal/clock"
 )
 
@@ -64,26 +65,41 @@ func (o *Owners) Len() int {
 	return o.table.Len()
 }
 
-// Owner returns the transaction that has last named itself in s. If that is active, s still protects its snapshots.
-func (s *Slot) Owner() core.Xid { return core.Xid(s.owner.Load() >> 1) }
+// A Tenant is the state of a slot in a table of Owners.
+type Tenant struct{ word, owner uint64 }
 
-// Abandoned reports whether the owner of s has finished. Its announcement may then serve as a claim.
-func (s *Slot) Abandoned() (claim uint64, ok bool) {
-	claim = s.word.Load()
-	return claim, s.abandoned(claim)
+// Tenant returns the state of s.
+func (s *Slot) Tenant() Tenant { return s.tenant(s.word.Load()) }
+
+// tenant loads the owner after the word w, so it is that of w, of its predecessor, or a later one. If it is a later one,
+// a CAS from w fails.
+func (s *Slot) tenant(w uint64) Tenant { return Tenant{w, s.owner.Load()} }
+
+// Owner returns the transaction that has last named itself in the slot. If that is active, it is still protected.
+func (t Tenant) Owner() core.Xid { return core.Xid(t.owner >> 1) }
+
+// CSN returns the announced CSN, and whether the announcement is that of Owner.
+func (t Tenant) CSN() (uint64, bool) {
+	return t.word >> stateBits, t.word&owned != 0 && (t.word^t.owner)&1 == 0
 }
 
-// Unclaim frees a slot that TryClaim or Search has claimed.
+// Claim returns the announcement, which serves as a claim once its owner has finished (I23).
+func (t Tenant) Claim() uint64 { return t.word }
+
+// Reclaim claims s if it is free or its owner has finished.
+func (s *Slot) Reclaim() bool { return s.take(Claimed) }
+
+// Unclaim frees a slot that Reclaim or Search has claimed.
 func (s *Slot) Unclaim() { s.word.Store(free) }
 
-// abandoned reports whether w, which was loaded from s, is the announcement of an owner that has finished (I23). If the
-// owner is already that of a later word, the answer does not matter, because a CAS from w fails.
+// abandoned reports whether w, which was loaded from s, is the announcement of an owner that has finished (I23).
 func (s *Slot) abandoned(w uint64) bool {
 	if w&owned == 0 {
 		return false
 	}
-	owner := s.owner.Load() // after the word, so it is that of w, of its predecessor, or a later one
-	return (w^owner)&1 == 0 && s.table.of.finished(core.Xid(owner>>1), w>>stateBits)
+	t := s.tenant(w)
+	csn, ok := t.CSN()
+	return ok && s.table.of.finished(t.Owner(), csn)
 }
 
 // Own turns the claim into the announcement of x's snapshot at csn. It fails if the claim was pushed or evicted (I7).
@@ -92,6 +108,6 @@ func (s *Slot) Own(claim, csn uint64, x core.Xid) bool {
 	if !s.word.CompareAndSwap(claim, announcement(csn, tag)|owned) {
 		return false
 	}
-	s.owner.Store(uint64(x)<<1 | tag)
+	atomic.StorePlain(&s.owner, uint64(x)<<1|tag) // until others see it, the tags differ
 	return true
 }

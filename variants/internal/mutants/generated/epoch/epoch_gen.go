@@ -1106,67 +1106,34 @@ func (c Clock) String() string {
 	return [...]string{"logical", "hardware"}[c]
 }
 
-func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid) {
-	owners := m.guards.Owners()
-	if owners == nil {
-		owners = m.guards.OpenOwners(m.finished)
-	}
-	place := owners.Place()
+func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid, place *guards.Place) {
 	s, segment := place.Slot(), m.log.Current().Segment(self)
-	if fault.On == "epoch/owner-looks-after-capture" {
-		d, owner, low, xmax, csn := m.snapshotParts(self)
-		if s.Owner() == self {
-			core.SetSnapshot(snap, d, owner, low, xmax, csn)
-			return
-		}
-		last := s.Owner()
-		if last == self || segment.IsOwner(self) {
+	if fault.On == "epoch/unborn-owner-named" {
+		switch tenant := s.Tenant(); {
+		case hasSlot(segment, tenant, self):
 			d, owner, low, xmax, csn := m.snapshotParts(self)
 			core.SetSnapshot(snap, d, owner, low, xmax, csn)
-			return
-		}
-		if last < self {
-			if claim, ok := s.Abandoned(); ok {
-				d, owner, low, xmax, csn := m.snapshotParts(self)
-				if owner == core.None || s.Own(claim, csn, owner) {
-					core.SetSnapshot(snap, d, owner, low, xmax, csn)
-					return
-				}
-			}
-		}
-		if last < self && s.TryClaim() {
+		case tenant.Owner() < self && s.Reclaim():
 			m.own(snap, self, s)
-		} else if m.own(snap, self, owners.Search(place)) {
+		case true:
+			m.own(snap, self, m.guards.Owners().Search(place))
 			segment.NoteOwner(self)
 		}
 	} else {
-		last := s.Owner()
-		if last == self || segment.IsOwner(self) {
+		switch tenant := s.Tenant(); {
+		case hasSlot(segment, tenant, self):
 			d, owner, low, xmax, csn := m.snapshotParts(self)
-			if fault.On == "epoch/owner-slot-overwritten" {
-				if claim, _ := s.Abandoned(); last == self && owner == self {
-					s.Own(claim, csn, owner)
-				}
-			}
 			core.SetSnapshot(snap, d, owner, low, xmax, csn)
-			return
-		}
-		if last < self {
-			if claim, ok := s.Abandoned(); ok {
-				d, owner, low, xmax, csn := m.snapshotParts(self)
-				if owner == core.None || s.Own(claim, csn, owner) {
-					core.SetSnapshot(snap, d, owner, low, xmax, csn)
-					return
-				}
-			}
-		}
-		if last < self && s.TryClaim() {
+		case tenant.Owner() < self && s.Reclaim():
 			m.own(snap, self, s)
-		} else if fault.On == "epoch/unborn-owner-named" && (m.own(snap, self, owners.Search(place)) || true) ||
-			fault.On != "epoch/unborn-owner-named" && (m.own(snap, self, owners.Search(place))) {
+		case m.own(snap, self, m.guards.Owners().Search(place)):
 			segment.NoteOwner(self)
 		}
 	}
+}
+
+func hasSlot(s *commitlog.Segment, tenant guards.Tenant, x core.Xid) bool {
+	return tenant.Owner() == x || s.IsOwner(x)
 }
 
 func (m *Manager) own(snap *core.Snapshot, self core.Xid, s *guards.Slot) bool {
@@ -1183,13 +1150,20 @@ func (m *Manager) own(snap *core.Snapshot, self core.Xid, s *guards.Slot) bool {
 }
 
 func (m *Manager) finished(x core.Xid, csn uint64) bool {
-	if s := m.log.Cached(x); s.Has(x) {
-		if w := status.Word(m.log.Cell(s, x).Load()); w.CSN() > csn && !w.Unfinished() {
-			return true
-		}
-	}
 	_, _, w := m.log.Load(x)
 	return !w.Unfinished() && m.clock.Now() > csn
+}
+
+func (m *Manager) finishedIn(s *commitlog.Segment, x core.Xid, csn uint64) bool {
+	if !s.Has(x) {
+		return false
+	}
+	w := status.Word(m.log.Cell(s, x).Load())
+	if fault.On == "epoch/owner-still-active" {
+		return w.CSN() > csn || w.Unfinished()
+	} else {
+		return w.CSN() > csn && !w.Unfinished()
+	}
 }
 
 func (m *Manager) Pin(x core.Xid) error {
@@ -1978,7 +1952,32 @@ func (s *session) Close() {
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	if self != core.None {
-		m.ownedSnapshot(&snap, self)
+		owners := m.guards.Owners()
+		if owners == nil {
+			owners = m.guards.OpenOwners(m.finished)
+		}
+		place, s := owners.Place(), m.log.Cached(self)
+		slot := place.Slot()
+		if fault.On == "epoch/owner-looks-after-capture" {
+			if d, owner, low, xmax, csn := m.snapshotParts(self); hasSlot(s, slot.Tenant(), self) {
+				return core.NewSnapshot(d, owner, low, xmax, csn)
+			}
+		}
+		tenant := slot.Tenant()
+		has, last := hasSlot(s, tenant, self), tenant.Owner()
+		if at, ok := tenant.CSN(); has || ok && last < self && s.Has(self) && m.finishedIn(s, last, at) {
+			d, owner, low, xmax, csn := m.snapshotParts(self)
+			if fault.On == "epoch/owner-slot-overwritten" {
+				has = has && tenant.Owner() != self
+			} else if fault.On == "epoch/owner-claims-after-capture" {
+				tenant = slot.Tenant()
+			}
+			if has || owner == core.None || slot.Own(tenant.Claim(), csn, owner) {
+				core.SetSnapshot(&snap, d, owner, low, xmax, csn)
+				return snap
+			}
+		}
+		m.ownedSnapshot(&snap, self, place)
 		return snap
 	}
 	if fault.On == "epoch/tsc-reads-early" {
@@ -2268,4 +2267,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x86e7f809c1df90a3
+const Edits = 0x2e7951002b65e3ea

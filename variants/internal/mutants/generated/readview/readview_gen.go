@@ -233,7 +233,9 @@ func (m *Manager) erase(f *contract.Finish) (uint64, error) {
 		i, _ = m.locate(sub)
 		remove(ids, i)
 	}
-	m.owners.Write().Trim(len(*ids), m.isActive)
+	if owners := m.owners.Write(); owners.Crowded(len(*ids)) {
+		owners.Sweep(m.isActive)
+	}
 	if ledger.Oversized(len(*ids), cap(*ids)) {
 		m.shrink()
 	}

@@ -70,6 +70,7 @@ type state struct {
 	owners   ledger.Owners[walk]
 	aborts   ledger.Aborts
 	pins     ledger.Pins
+	untidy   bool
 	answered core.Xid
 	pruned   uint64
 	forgot   uint64
@@ -683,7 +684,9 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		m.mu.Lock()
 		s := m.state.Write()
 		if _, owner, _, _, _ := snap.Parts(); owner != core.None {
-			s.owners.Add(owner, s.now, walkOf(&snap), s.active.Has)
+			w := walkOf(&snap)
+			s.owners.Add(owner, s.now, w, s.active.Has)
+			s.untidy = s.untidy || w.view != nil || s.owners.Len() > 1
 		}
 		m.mu.Unlock()
 		return snap
@@ -692,7 +695,9 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		s := m.state.Write()
 		m.captureInto(&snap, s, self)
 		if _, owner, _, _, _ := snap.Parts(); owner != core.None {
-			s.owners.Add(owner, s.now, walkOf(&snap), s.active.Has)
+			w := walkOf(&snap)
+			s.owners.Add(owner, s.now, w, s.active.Has)
+			s.untidy = s.untidy || w.view != nil || s.owners.Len() > 1
 		}
 		m.mu.Unlock()
 		return snap
@@ -700,8 +705,15 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 }
 
 func (s *state) trimOwners() {
-	if s.owners.Len() > 0 {
-		s.owners.Trim(s.active.Len(), s.active.Has)
+	if s.untidy {
+		s.sweepOwners()
+	}
+}
+
+func (s *state) sweepOwners() {
+	if s.owners.Crowded(s.active.Len()) {
+		s.owners.Sweep(s.active.Has)
+		s.untidy = s.owners.Len() > 0
 	}
 }
 

@@ -236,9 +236,6 @@ func (m *Manager) Commit(x core.Xid) error {
 }
 
 func (m *Manager) commitOne(x, allocated core.Xid) error {
-	if x%ledger.TrimEvery == 0 {
-		m.trimOwners(x)
-	}
 	s := m.shard(x)
 	s.mu.Lock()
 	if fault.On == "sharded/commits-registered" {
@@ -286,9 +283,6 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
-	if x%ledger.TrimEvery == 0 {
-		m.trimOwners(x)
-	}
 	s := m.shard(x)
 	for {
 		s.mu.Lock()
@@ -1009,6 +1003,9 @@ func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid) {
 		}
 	}
 	home.mu.Unlock()
+	if self%ledger.TrimEvery == 0 {
+		m.trimOwners(self)
+	}
 }
 
 func (h hidden) has(x core.Xid) bool {
@@ -1862,10 +1859,25 @@ func (m *Manager) check(s *shard) {
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	if self == core.None {
-		m.capture(&snap, self)
-	} else {
+	if self != core.None {
 		m.ownedSnapshot(&snap, self)
+		return snap
+	}
+	recent, high := m.recent.Load(), m.bound()
+	if fault.On == "sharded/bound-before-locks" {
+		defer func() {
+			v, owner, low, _, at := snap.Parts()
+			core.SetSnapshot(&snap, v, owner, min(low, high), high, at)
+		}()
+	}
+	if at, stable := m.versions(); fault.On == "sharded/stale-cut" && (recent != nil) ||
+		fault.On != "sharded/stale-cut" && (recent != nil && recent.at == at) {
+		if fault.On == "sharded/bound-after-versions" {
+			high = m.bound()
+		}
+		core.SetSnapshot(&snap, recent, core.None, recent.low, high, at)
+	} else {
+		m.captureAnew(&snap, self, at, stable)
 	}
 	return snap
 }
@@ -1873,53 +1885,27 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 func (m *Manager) capture(snap *core.Snapshot, self core.Xid) {
 	recent := m.recent.Load()
 	high := m.bound()
-	if fault.On == "sharded/bound-before-locks" {
-		defer func() {
-			v, owner, low, _, at := snap.Parts()
-			core.SetSnapshot(snap, v, owner, min(low, high), high, at)
-		}()
-	}
 	at, stable := m.versions()
-	if fault.On == "sharded/bound-after-versions" {
-		switch {
-		case recent != nil && recent.at == at:
+	if recent != nil && recent.at == at {
+		if fault.On == "sharded/guard-bound-after-versions" {
 			high = m.bound()
-			core.SetSnapshot(snap, recent, recent.owner(self, high), recent.low, high, at)
-		case len(m.shards) <= 4:
-			var buffer [4]window
-			m.snapshot(snap, self, buffer[:], at, stable)
-		case len(m.shards) <= 64:
-			var buffer [64]window
-			m.snapshot(snap, self, buffer[:], at, stable)
-		default:
-			m.snapshotOfMany(snap, self, at, stable)
 		}
-	} else if fault.On == "sharded/stale-cut" {
-		switch {
-		case recent != nil:
-			core.SetSnapshot(snap, recent, recent.owner(self, high), recent.low, high, at)
-		case len(m.shards) <= 4:
-			var buffer [4]window
-			m.snapshot(snap, self, buffer[:], at, stable)
-		case len(m.shards) <= 64:
-			var buffer [64]window
-			m.snapshot(snap, self, buffer[:], at, stable)
-		default:
-			m.snapshotOfMany(snap, self, at, stable)
-		}
+		core.SetSnapshot(snap, recent, recent.owner(self, high), recent.low, high, at)
 	} else {
-		switch {
-		case recent != nil && recent.at == at:
-			core.SetSnapshot(snap, recent, recent.owner(self, high), recent.low, high, at)
-		case len(m.shards) <= 4:
-			var buffer [4]window
-			m.snapshot(snap, self, buffer[:], at, stable)
-		case len(m.shards) <= 64:
-			var buffer [64]window
-			m.snapshot(snap, self, buffer[:], at, stable)
-		default:
-			m.snapshotOfMany(snap, self, at, stable)
-		}
+		m.captureAnew(snap, self, at, stable)
+	}
+}
+
+func (m *Manager) captureAnew(snap *core.Snapshot, self core.Xid, at uint64, stable bool) {
+	switch {
+	case len(m.shards) <= 4:
+		var buffer [4]window
+		m.snapshot(snap, self, buffer[:], at, stable)
+	case len(m.shards) <= 64:
+		var buffer [64]window
+		m.snapshot(snap, self, buffer[:], at, stable)
+	default:
+		m.snapshotOfMany(snap, self, at, stable)
 	}
 }
 
@@ -2252,4 +2238,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0xa451b6c9debfd430
+const Edits = 0x6528316e0ebc7a65

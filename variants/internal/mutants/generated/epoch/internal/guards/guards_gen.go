@@ -345,13 +345,34 @@ func (o *Owners) Len() int {
 	return o.table.Len()
 }
 
-func (s *Slot) Owner() core.Xid {
-	return core.Xid(s.owner.Load() >> 1)
+type Tenant struct{ word, owner uint64 }
+
+func (s *Slot) Tenant() Tenant {
+	return s.tenant(s.word.Load())
 }
 
-func (s *Slot) Abandoned() (claim uint64, ok bool) {
-	claim = s.word.Load()
-	return claim, s.abandoned(claim)
+func (s *Slot) tenant(w uint64) Tenant {
+	return Tenant{w, s.owner.Load()}
+}
+
+func (t Tenant) Owner() core.Xid {
+	return core.Xid(t.owner >> 1)
+}
+
+func (t Tenant) CSN() (uint64, bool) {
+	if fault.On == "epoch/owner-tag-ignored" {
+		return t.word >> stateBits, t.word&owned != 0
+	} else {
+		return t.word >> stateBits, t.word&owned != 0 && (t.word^t.owner)&1 == 0
+	}
+}
+
+func (t Tenant) Claim() uint64 {
+	return t.word
+}
+
+func (s *Slot) Reclaim() bool {
+	return s.take(Claimed)
 }
 
 func (s *Slot) Unclaim() {
@@ -362,12 +383,9 @@ func (s *Slot) abandoned(w uint64) bool {
 	if w&owned == 0 {
 		return false
 	}
-	owner := s.owner.Load()
-	if fault.On == "epoch/owner-tag-ignored" {
-		return s.table.of.finished(core.Xid(owner>>1), w>>stateBits)
-	} else {
-		return (w^owner)&1 == 0 && s.table.of.finished(core.Xid(owner>>1), w>>stateBits)
-	}
+	t := s.tenant(w)
+	csn, ok := t.CSN()
+	return ok && s.table.of.finished(t.Owner(), csn)
 }
 
 func (s *Slot) Own(claim, csn uint64, x core.Xid) bool {
@@ -382,7 +400,7 @@ func (s *Slot) Own(claim, csn uint64, x core.Xid) bool {
 			return false
 		}
 	}
-	s.owner.Store(uint64(x)<<1 | tag)
+	atomic.StorePlain(&s.owner, uint64(x)<<1|tag)
 	return true
 }
 

@@ -1,0 +1,116 @@
+//go:build !sim
+
+package variants
+
+import (
+	"reflect"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"testing"
+	"weak"
+
+	"xidlab/core"
+)
+
+// eachFull runs a memory test on every variant with all capabilities.
+func eachFull(t *testing.T, run func(t *testing.T, open func() fullManager)) {
+	for _, v := range All {
+		if _, ok := v.New().(fullManager); ok {
+			t.Run(v.Name, func(t *testing.T) { run(t, func() fullManager { return v.New().(fullManager) }) })
+		}
+	}
+}
+
+// kept returns the bytes that a new manager keeps after use.
+func kept(open func() fullManager, use func(fullManager)) float64 {
+	before := liveHeap()
+	m := open()
+	use(m)
+	defer runtime.KeepAlive(m)
+	return liveHeap() - before
+}
+
+// Long transactions take a snapshot for each statement, in turn with short ones that leave their records behind.
+func TestLaterSnapshotsTakeNoMemory(t *testing.T) {
+	const statements = 10_000
+	eachFull(t, func(t *testing.T, open func() fullManager) {
+		run := func(again bool) float64 {
+			return kept(open, func(m fullManager) {
+				long := beginOwners(m, 3)
+				for i := range statements {
+					short := m.Begin()
+					m.Snapshot(short)
+					must(m.Commit(short))
+					if again {
+						m.Snapshot(long[i%len(long)])
+					}
+				}
+			})
+		}
+		if once, again := run(false), run(true); again > once+4*statements {
+			t.Errorf("%d later snapshots raise the live heap from %.0f to %.0f bytes", statements, once, again)
+		}
+	})
+}
+
+// No horizon follows the burst, which would free its records anyway.
+func TestBurstOfOwnersIsFreed(t *testing.T) {
+	const burst, calm = 10_000, 70_000 // commitcache looks at them when its cache is full
+	ends := map[string]func(fullManager, []core.Xid){
+		"commit": func(m fullManager, xs []core.Xid) {
+			for _, x := range arrange(xs, descending) {
+				must(m.Commit(x))
+			}
+		},
+		"group": func(m fullManager, xs []core.Xid) { must(m.CommitGroup(xs...)) },
+	}
+	eachFull(t, func(t *testing.T, open func() fullManager) {
+		for name, end := range ends {
+			run := func(owned bool) float64 {
+				return kept(open, func(m fullManager) {
+					xs := collect(burst, m.Begin)
+					for _, x := range xs {
+						if !owned {
+							x = core.None
+						}
+						m.Snapshot(x)
+					}
+					end(m, xs)
+					for range calm {
+						must(m.Commit(beginOwners(m, 1)[0]))
+					}
+				})
+			}
+			if plain, owned := run(false), run(true); owned > plain+heapSlack {
+				t.Errorf("%s: the manager keeps %.0f bytes, and %.0f if the snapshots had no owners", name, owned, plain)
+			}
+		}
+	})
+}
+
+// The runtime lists every sync.Pool that was used, so a pool inside a manager would keep it for another cycle.
+func TestOneCycleFreesADroppedManager(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	for _, v := range All {
+		dropped := make([]weak.Pointer[byte], 20)
+		for i := range dropped {
+			m := v.New()
+			s := core.Open(m)
+			_, err := s.Retain()
+			must(err)
+			s.Close()
+			if serializer, ok := m.(core.Serializer); ok {
+				x := m.Begin()
+				_, err := serializer.BeginSerializable(x)
+				must(err)
+				must(serializer.CommitSerializable(x, core.Writes{}))
+			}
+			dropped[i] = weak.Make((*byte)(reflect.ValueOf(m).UnsafePointer()))
+		}
+		runtime.GC()
+		if slices.ContainsFunc(dropped, func(m weak.Pointer[byte]) bool { return m.Value() != nil }) {
+			t.Errorf("%s: a dropped manager is alive after a cycle of the GC", v.Name)
+		}
+	}
+}
