@@ -17,6 +17,9 @@
 // A slot that it finds free can only get a later snapshot. It raises a claim to its reading of the clock,
 // so that announcing an older snapshot fails and Retain captures a new one.
 //
+// A transaction's first [Manager.Snapshot] announces its CSN in the same way, in a slot that counts as free once the
+// transaction has finished (I23). Below, such a snapshot counts as a guard, except that it defers no prune.
+//
 // [Manager.RetainSnapshot] announces an older snapshot, and then refuses it if a vacuum has passed it already.
 // A vacuum looks for such guards again before its result takes effect. So at least one of the two sees the other.
 //
@@ -97,7 +100,7 @@
 //	clock      I3                               issues CSNs
 //	status     I1, I2, I12, I21, I22            status words, the commit step and the push
 //	allocator  I11                              hands out blocks of xids
-//	guards     I7, I15, I20                     the slots of registered snapshots
+//	guards     I7, I15, I20, I23                the slots of protected snapshots
 //	prunes     I10                              which aborts are pruned, and when
 //	commitlog  I4, I6, I9, I13, I14, I16, I18   stores and compacts the status words
 //	epoch      I5, I8, I17, I19                 snapshot.go, horizon.go, commit.go, deferred.go

@@ -28,16 +28,17 @@ func hardwareEvents(t *testing.T, prepare func(*Manager) (op func())) (kinds map
 	return kinds
 }
 
-// A transaction writes its status word twice and its cursor once, and nothing else.
+// A transaction writes its status word twice, its cursor once and its slot twice, and nothing else.
 func TestHardwareTransactionWritesNothingShared(t *testing.T) {
 	var m *Manager
 	kinds := hardwareEvents(t, func(made *Manager) func() {
 		m = made
-		m.Begin()
-		return func() { x := m.Begin(); m.Snapshot(x); _ = m.Commit(x) }
+		txn := func() { x := m.Begin(); m.Snapshot(x); _ = m.Commit(x) }
+		txn()
+		return txn
 	})
-	// The plain store counts when it is buffered, and when it is flushed.
-	if kinds["update"] != 2 || kinds["write"] != 2 || kinds["counter reading"] != 2 {
+	// A plain store counts when it is buffered, and when it is flushed.
+	if kinds["update"] != 3 || kinds["write"] != 4 || kinds["counter reading"] != 2 {
 		t.Errorf("accesses: %v", kinds)
 	}
 	if m.Clock() != Hardware || m.Fallback() != nil {

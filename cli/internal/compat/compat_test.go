@@ -99,7 +99,7 @@ func TestResult(t *testing.T) {
 		run := load(t, "result.json", result.Load)
 		holds(t, run, testfile.Read(t, "result.json"))
 		writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
-	}, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea")
+	}, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a")
 }
 
 func TestCompressedResult(t *testing.T) {
@@ -131,6 +131,7 @@ func TestEvidence(t *testing.T) {
 		"088adb4e": {"check"},
 		"e7292471": {"check"},
 		"a40abbea": {"explore", "check", "prediction"},
+		"5779202a": {"check"},
 	} {
 		eachRelease(t, func(t *testing.T) {
 			for _, kind := range kinds {
@@ -169,7 +170,7 @@ func TestFailedRecording(t *testing.T) {
 }
 
 func TestGate(t *testing.T) {
-	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea")
+	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a")
 }
 
 func opensGateFiles(t *testing.T) {

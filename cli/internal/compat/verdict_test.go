@@ -17,7 +17,7 @@ import (
 	ranking "xidlab/internal/verdict"
 )
 
-var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea"}
+var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a"}
 
 // verdict returns the recommendation of a run, its scorecard, and the winners of its workloads.
 func verdict(t *testing.T, title, file string) string {
