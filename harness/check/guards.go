@@ -111,9 +111,11 @@ func (c *checker) owners() {
 	}
 }
 
+func (g *guard) isOwned() bool { return g != nil && g.owned }
+
 // tooHighFor ends the text of a horizon that has passed g.
 func tooHighFor(g *guard) string {
-	if g.owned {
+	if g.isOwned() {
 		return tooHigh + "; " + wrong.Owner
 	}
 	return tooHigh
@@ -121,7 +123,7 @@ func tooHighFor(g *guard) string {
 
 // noun describes g in a message, in the given words unless it is the snapshot of a transaction.
 func (g *guard) noun(guard string) string {
-	if g.owned {
+	if g.isOwned() {
 		return "the snapshot of an active transaction"
 	}
 	return guard

@@ -10,7 +10,7 @@ import (
 //
 // It carries this state between windows: the active transactions, the outcomes of
 // the others (one byte per Xid), the allocator's bound, the highest horizon,
-// pins, live guards with their invisible sets, and unreturned calls. Unregistered
+// pins, protected snapshots with their invisible sets, and unreturned calls. Other
 // snapshots are kept for one more window. A Stream therefore misses some
 // violations that [Check] finds: a wrong Lookup in an older snapshot, a second
 // Release in a later window, an old snapshot's visibility of transactions that

@@ -90,6 +90,17 @@ func TestStreamCases(t *testing.T) {
 	}
 }
 
+// The snapshot of an active transaction is carried through any number of windows.
+func TestStreamKeepsOwnedSnapshots(t *testing.T) {
+	h, err := history.ReadFile("testdata/cases/owned-passed.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v := stream(h, 1); v.Violation == nil || v.Windows < 5 {
+		t.Errorf("in %d windows: %v", v.Windows, v.Violation)
+	}
+}
+
 // TestStreamLong: a longer history in many windows, then the same with a mistake
 // that only the past shows.
 func TestStreamLong(t *testing.T) {

@@ -103,14 +103,13 @@ func (c *checker) witness(circle []step, support []string, nodes []int32) *Viola
 		add(st.from)
 		add(st.to)
 		add(c.lookupBehind(st))
-		high := tooHigh
-		if g := c.guardBehind(st); g != nil {
-			high = tooHighFor(g)
+		g := c.guardBehind(st)
+		if g != nil {
 			nodes = append(nodes, g.base, g.op, c.txns[g.hides].commit)
 			support = append(support, fmt.Sprintf("%s is invisible to %s", c.nameNode(c.txns[g.hides].commit), c.name(g.op)))
 		}
-		if len(circle) == 2 && (st.why == becauseGuard || st.why == becausePrefix) && c.ifHorizon(c.opOf(st.to)) != "" {
-			support = append(support, "The horizon is "+high)
+		if (len(circle) == 2 || g.isOwned()) && (st.why == becauseGuard || st.why == becausePrefix) && c.ifHorizon(c.opOf(st.to)) != "" {
+			support = append(support, "The horizon is "+tooHighFor(g))
 		}
 		for _, h := range c.heldBy[st.to] {
 			add(h)
@@ -231,7 +230,7 @@ func (c *checker) clause(st step) string {
 	case becausePrefix:
 		return fmt.Sprintf("%s is above %d, so it came after %s", b, x, a)
 	case becauseGuard:
-		return fmt.Sprintf("%s is above %d, which is invisible to a guard, so it came after %s", b, x, a)
+		return fmt.Sprintf("%s is above %d, which is invisible to %s, so it came after %s", b, x, c.guardBehind(st).noun("a guard"), a)
 	case becauseMonotone:
 		return fmt.Sprintf("%s returned a lower horizon than %s, so it came first, because horizons do not move backwards", a, b)
 	case becauseWorker:

@@ -15,7 +15,7 @@ const (
 
 	// Owner follows the text of a failure that concerns the snapshot of an active transaction.
 	Owner = "a snapshot is protected until its owner finishes: let the first Snapshot(x) of an active x hold back " +
-		"the horizon as a guard does, but defer no prune, and end that however x commits or aborts"
+		"the horizon and keep its answers as a guard does, but defer no prune, and end that however x commits or aborts"
 
 	Backwards = "too low: below an earlier result although no older xid was pinned"
 	WrongFlag = "the boolean must say whether it is below PeekNext"

@@ -15,10 +15,12 @@ import (
 	"xidlab/core"
 	"xidlab/core/timestamp"
 	"xidlab/internal/calllog"
+	"xidlab/internal/horizon"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
 	"xidlab/variants/commitcache"
 	"xidlab/variants/epoch"
+	"xidlab/variants/rwmutex"
 )
 
 // A mutant describes the bug of a pipeline. The zero value has none.
@@ -184,6 +186,25 @@ func (m wrongVacuum) OldestRequired() (core.Xid, bool) {
 		return m.Manager.OldestRequired()
 	}
 	return m.PeekNext(), false
+}
+
+// The snapshots of a disowning manager have owners, but are not protected.
+type disowning struct{ *rwmutex.Manager }
+
+func (m disowning) Snapshot(x core.Xid) core.Snapshot {
+	return m.Manager.Snapshot(core.None).WithOwner(x)
+}
+
+func TestUnprotectedSnapshotOfATransaction(t *testing.T) {
+	got := check(t, func() core.Manager { return disowning{rwmutex.New()} }, 2, 100)
+	if !strings.Contains(got.Violation, "too high") || !strings.Contains(got.Violation, horizon.Owner) {
+		t.Errorf("%+v", got)
+	}
+	cfg := Config{Commits: 100, Patience: time.Hour, Heap: func() int64 { return 0 }}
+	cfg.New = func() core.Manager { return disowning{rwmutex.New()} }
+	if _, found := perform(t.Context(), cfg, oldOwner.run); !strings.Contains(found.text, horizon.Owner) {
+		t.Errorf("beside an old snapshot: %+v", found)
+	}
 }
 
 func TestMutantsWithPlainCalls(t *testing.T) {
