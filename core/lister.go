@@ -10,8 +10,8 @@ package core
 type GuardLister interface {
 	// GuardCSNs returns a new slice, in any order and possibly with duplicates. Every protected snapshot (see
 	// Retainer.OldestRequired), and every later one, has a CSN that is in the slice or is at least from. A manager notes
-	// only the first Snapshot of a transaction, so it lowers from to that CSN. Like OldestCSN of a Sequencer, it ignores
-	// pins and transactions without a snapshot, and RetainSnapshot may later register another snapshot.
+	// only the first Snapshot of a transaction, so the second result is at most that CSN. Like OldestCSN of a Sequencer,
+	// it ignores pins and transactions without a snapshot, and RetainSnapshot may later register another snapshot.
 	//
 	// If no other call is running, from is at least the CSN of every commit that precedes the Snapshot calls of all active
 	// transactions. Each listed CSN then includes the same commits as a protected snapshot, or all commits. A [Lagger] is

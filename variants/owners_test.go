@@ -89,6 +89,29 @@ func TestBurstOfOwnersIsFreed(t *testing.T) {
 	})
 }
 
+// The last transactions of a burst hold the largest copies of the active set, and no call follows their commits.
+func TestIdleManagerDropsTheCopiesOfOwners(t *testing.T) {
+	for _, name := range []string{"rwmutex", "procarray", "readview"} {
+		open := func() fullManager { return variantNew(name)().(fullManager) }
+		run := func(owners int) float64 {
+			return kept(open, func(m fullManager) {
+				xs := collect(10_000, func() core.Xid { m.AllocateCommitted(); return m.Begin() })
+				for _, x := range xs[len(xs)-owners:] {
+					m.Snapshot(x)
+				}
+				for _, x := range xs {
+					must(m.Commit(x))
+				}
+			})
+		}
+		for owners, plain := 1, run(0); owners <= 3; owners++ {
+			if owned := run(owners); owned > plain+40_000 { // half a copy
+				t.Errorf("%s keeps %.0f bytes after %d snapshots, and %.0f without any", name, owned, owners, plain)
+			}
+		}
+	}
+}
+
 // The runtime lists every sync.Pool that was used, so a pool inside a manager would keep it for another cycle.
 func TestOneCycleFreesADroppedManager(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))

@@ -78,6 +78,25 @@ var ownership = []check{
 		t.release(g, true)
 		t.required(core.None)
 	})},
+	{"a newer snapshot of a transaction does not vouch for one that a prune has passed", retains | prunes, func(t *trial) {
+		for _, ownsNewer := range []bool{false, true} {
+			aborted, x, other := t.begin(), t.begin(), t.begin()
+			t.rollback(aborted)
+			old := t.retain(x)
+			t.release(old, true)
+			t.prune(t.m.PeekNext(), 1)
+			if t.snapshot(other); ownsNewer {
+				t.snapshot(x)
+			}
+			t.say("RetainSnapshot(%s)", old.name)
+			if g, err := t.m.(core.Retainer).RetainSnapshot(old.Snapshot); err == nil {
+				t.hides(snap{g.Snapshot, old.name}, aborted) // it may succeed only if it keeps its answers
+				g.Release()
+			}
+			t.commit(x)
+			t.commit(other)
+		}
+	}},
 	{"a snapshot for an xid that has not begun leaves that transaction's first snapshot protected", retains, owning(func(t *trial) {
 		d := t.begin()
 		for x := d; x < d+8; x++ { // the first takes the place that the others would prefer

@@ -47,7 +47,8 @@ type write struct {
 	Deleted    bool
 }
 
-// Open replays the log at path, or creates it. The log never shrinks, and only one Store at a time may use it.
+// Open replays the log at path, or creates it. It cuts off a last record that a crash has torn, and refuses any other
+// line that is no record. The log has no checksum and never shrinks, and only one Store at a time may use it.
 func Open(path string) (*Store, error) {
 	log, err := os.OpenFile(path, os.O_RDWR|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
@@ -69,10 +70,11 @@ func (s *Store) replay() error {
 	end := 0
 	for line := range bytes.Lines(data) {
 		var r record
-		err := json.Unmarshal(line, &r)
-		if end+len(line) == len(data) && (err != nil || line[len(line)-1] != '\n') {
-			break // A crash has torn the last record, so its Commit never succeeded.
+		torn := (line[0] == '{' || line[0] == 0) && (line[len(line)-1] != '\n' || bytes.IndexByte(line, 0) >= 0)
+		if torn && end+len(line) == len(data) {
+			break // A crash has cut the last record, or left zeros in it. So its Commit never succeeded.
 		}
+		err := json.Unmarshal(line, &r, json.RejectUnknownMembers(true))
 		if err := errors.Join(err, s.m.ObserveCommitted(r.Xid)); err != nil {
 			return fmt.Errorf("%s is damaged at byte %d: %w", s.log.Name(), end, err)
 		}

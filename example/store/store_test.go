@@ -287,6 +287,13 @@ func TestOpenRefusesDamagedLog(t *testing.T) {
 			t.Errorf("Open changed the log with the record %q", bad)
 		}
 	}
+	// No crash leaves these at the end of a log.
+	for _, bad := range []string{good[:len(good)-1] + " " + good, strings.Replace(good, "Writes", "Writez", 1), "note\n", "note"} {
+		f.must(os.WriteFile(f.path, []byte(bad), 0o600))
+		if _, err := Open(f.path); err == nil || f.readLog() != bad {
+			t.Errorf("Open returned %v for the log %q, and left %q", err, bad, f.readLog())
+		}
+	}
 	if _, err := Open(filepath.Join(t.TempDir(), "missing", "log")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("Open in a missing directory returned %v", err)
 	}
