@@ -53,6 +53,16 @@ func (b *blocks) AllocateCommitted() core.Xid {
 	return x
 }
 
+func (b *blocks) ObserveCommitted(x core.Xid) error {
+	err := b.Manager.ObserveCommitted(x)
+	for i := range b.blocks {
+		for k := &b.blocks[i]; err == nil && k.next < min(k.end, x+1); k.next++ {
+			b.GiveUp(k.next)
+		}
+	}
+	return err
+}
+
 func (b *blocks) Snapshot(self core.Xid) core.Snapshot {
 	return b.wrap(b.Manager.Snapshot(self))
 }

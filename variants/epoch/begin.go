@@ -134,8 +134,10 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 	return core.None
 }
 
-// scanned returns the xid that OldestActive or OldestRequired has reached, or 1 if neither has scanned the log.
-func (m *Manager) scanned() core.Xid { return core.Xid(max(m.oldest.Load(), m.horizon.Load())) }
+// scanned returns the xid up to which OldestActive, OldestRequired or ObserveCommitted has sealed the log, or 1.
+func (m *Manager) scanned() core.Xid {
+	return core.Xid(max(m.oldest.Load(), m.horizon.Load(), m.sealed.Load()))
+}
 
 // take changes the word of x from Reserved to InProgress or Committed. It fails if another thread has
 // taken or sealed x.

@@ -88,6 +88,7 @@ func TestEveryAllocationCompacts(t *testing.T) {
 				for m.PeekNext() < 40*segment {
 					if replay {
 						observe(t, m, (m.PeekNext()/segment+2)*segment-1)
+						m.sealed.Store(0) // otherwise the replay counts as a scan, and every path takes single xids
 					}
 					if c.scans {
 						m.OldestRequired()

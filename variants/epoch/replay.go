@@ -23,9 +23,11 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 	} else if s := m.commitReserved(x); s != core.Committed {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
 	}
-	if sealed := m.sealed.Write(); *sealed <= x && !m.Ordered() {
-		m.log.SealBelow(max(*sealed, m.scanned()), x)
-		*sealed = x + 1
+	if !m.Ordered() {
+		if from := m.scanned(); from <= x {
+			m.log.SealBelow(from, x)
+			m.sealed.Store(uint64(x) + 1)
+		}
 	}
 	return nil
 }

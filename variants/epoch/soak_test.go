@@ -111,9 +111,10 @@ func soakEnds(m *Manager, guards uint64) error {
 	if _, excluded := m.CheckpointExcluded(); slices.ContainsFunc(excluded, func(x core.Xid) bool { return m.Status(x) != core.Reserved }) {
 		return fmt.Errorf("at the end a checkpoint leaves out %v", excluded)
 	}
+	slots := 4*guards + 2*uint64(placesFor(runtime.GOMAXPROCS(0)))
 	for _, c := range m.Counters() {
 		most, bounded := map[string]uint64{
-			"segments-held": 4, "frames-held": 0, "outcomes-held": 0, "gaps": 20, "prunes-waiting": 0, "guard-slots": 4*guards + 2*uint64(placesFor(runtime.GOMAXPROCS(0))),
+			"segments-held": 4, "frames-held": 0, "outcomes-held": 0, "gaps": 20, "prunes-waiting": 0, "guard-slots": slots, "owner-slots": slots,
 		}[c.Name]
 		if bounded && c.Value > most {
 			return fmt.Errorf("at the end %s is %d, want %d at most", c.Name, c.Value, most)

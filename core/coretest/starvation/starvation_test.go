@@ -27,7 +27,7 @@ func TestOperationsAreComplete(t *testing.T) {
 	listed := []string{
 		"Ordered", "Collapses", "HorizonLags", "MaxOpen", "Bound", "Parts", "WithOwner", "NewGuard", "Manager", // no shared state
 		"AsSessionsOnly", "sessionsOnly", "Sequences", "SequencerOf", "Lists", "GuardListerOf", // likewise
-		"IsActive", "IsAborted", "IsPinned", // one call of Status or PinCount
+		"IsActive", "IsAborted", "IsPinned", "Vacuum", // at most two calls of Status or PinCount
 		"Horizon", "Close", // of a SessionManager, which has no plain calls to check
 		"RolledBack", "VisiblePrefix", // called by Visible and VisibleBatch
 	}

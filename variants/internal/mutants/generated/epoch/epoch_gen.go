@@ -164,7 +164,7 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 }
 
 func (m *Manager) scanned() core.Xid {
-	return core.Xid(max(m.oldest.Load(), m.horizon.Load()))
+	return core.Xid(max(m.oldest.Load(), m.horizon.Load(), m.sealed.Load()))
 }
 
 func (m *Manager) take(x core.Xid, state status.State) bool {
@@ -485,7 +485,8 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "outcomes-held", Gauge: true, Value: usage.Bitmaps, Meaning: "segments that are reduced to a bitmap of their aborts, at one bit per xid"},
 		{Name: "spares", Gauge: true, Value: usage.Spares, Meaning: "arrays that wait to be reused"},
 		{Name: "gaps", Gauge: true, Value: usage.Gaps, Meaning: "ranges of xids that ObserveCommitted has skipped; each lookup of an active xid searches them"},
-		{Name: "guard-slots", Gauge: true, Value: uint64(m.guards.Len() + m.guards.Owners().Len()), Meaning: "slots for guards and for the snapshots of transactions: each table doubles when it is crowded, and shrinks when less than an eighth is held"},
+		{Name: "guard-slots", Gauge: true, Value: uint64(m.guards.Len()), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
+		{Name: "owner-slots", Gauge: true, Value: uint64(m.guards.Owners().Len()), Meaning: "slots for the snapshots of transactions, in a table that grows and shrinks like that of the guards"},
 		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids allocated above the last result of OldestActive"},
 		{Name: "horizon-lag", Gauge: true, Value: lag(core.Xid(m.horizon.Load())), Meaning: "xids allocated above the last computed horizon, or all xids if none was computed"},
 		{Name: "settled-lag", Gauge: true, Value: lag(d.Settled()), Meaning: "xids above the point below which all have committed; only these can need a lookup in the log"},
@@ -934,7 +935,7 @@ type Manager struct {
 	guards      guards.Table
 	maintenance sync.Mutex
 	gapsLeft    sync.Cell[uint64]
-	sealed      sync.Cell[core.Xid]
+	sealed      atomic.Uint64
 	turns       backoff.Turns
 }
 
@@ -1475,12 +1476,14 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 	} else if s := m.commitReserved(x); s != core.Committed {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
 	}
-	if sealed := m.sealed.Write(); *sealed <= x && !m.Ordered() {
-		if fault.On == "epoch/replay-leaves-reserved" {
-		} else {
-			m.log.SealBelow(max(*sealed, m.scanned()), x)
+	if !m.Ordered() {
+		if from := m.scanned(); from <= x {
+			if fault.On == "epoch/replay-leaves-reserved" {
+			} else {
+				m.log.SealBelow(from, x)
+			}
+			m.sealed.Store(uint64(x) + 1)
 		}
-		*sealed = x + 1
 	}
 	return nil
 }
@@ -2267,4 +2270,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x2e7951002b65e3ea
+const Edits = 0x782c64f309adba15
