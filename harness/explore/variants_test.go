@@ -71,6 +71,7 @@ func TestFewPreemptions(t *testing.T) {
 		{1, "a group lists a member twice, which finishes meanwhile", "x=Begin; CommitGroup(x, x) || Commit(x)"},
 		{2, "a helper links a member after its group has failed", "x=Begin y=Begin; CommitGroup(x, y) || Rollback(y) Commit(x); Status(x)"},
 		{1, "two horizons drop the same retained snapshot", "x=Begin s=Snapshot g=RetainSnapshot(s) Release(g); OldestRequired || OldestRequired"},
+		{1, "a replay passes reserved xids whose part of the log is not there yet", "ObserveCommitted(15); Begin || ObserveCommitted(30); Begin"},
 		{1, "two transactions add the same part of the log", "Begin Begin Begin Begin || Begin Begin Begin Begin Begin Begin"},
 		{1, "the oldest active xid is sought across a compressed part of the log", "Retain AllocateCommitted; OldestActive || " + commits(14)},
 		{1, "the same with two xids, which OldestActive has to scan",

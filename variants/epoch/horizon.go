@@ -7,8 +7,8 @@ import (
 )
 
 // OldestRequired returns the horizon: the oldest xid that is active, pinned, or committed but invisible
-// to a protected snapshot. If there is none, it returns the next xid and false. The cost is amortized O(1) per xid and O(log n) per
-// guard. It scans once, and retries only the publication of the result.
+// to a protected snapshot. If there is none, it returns the next xid and false. The cost is amortized O(1) per xid
+// and O(log n) per guard. It scans once, and retries only the publication of the result.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	h := core.Xid(m.horizon.Load())
 	pin := m.oldestPin()

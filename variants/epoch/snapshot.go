@@ -46,7 +46,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	return snap
 }
 
-// snapshotParts takes a snapshot that the caller protects. It returns the fields separately, so that they stay in registers.
+// snapshotParts takes a snapshot that the caller protects. Its separate results stay in registers.
 func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, low, xmax core.Xid, csn uint64) {
 	fast := self == core.None
 	if !fast {

@@ -56,7 +56,7 @@ func (s scenario) run(write, n int) (m measurement, err error) {
 	if !m.stalled && write != noStall {
 		return m, f.Err
 	}
-	m.guarded = s.need&(newGuard|oldGuard) != 0 || len(f.Registered) > 0
+	m.guarded = s.need&(newGuard|oldGuard) != 0 || s.need == owner || len(f.Registered) > 0
 
 	t = otherThread{p: p, f: f, load: s.load}
 	t.transactions(1) // while the state's guards and deferred prunes still exist

@@ -16,6 +16,8 @@ const (
 	effect              // the pin, guard or registration that the completed call leaves
 	newGuard            // a guard taken at the start of the call
 	oldGuard            // the guard that it releases
+
+	owner = arguments | effect // the open transaction, with the snapshot that it protects
 )
 
 var needs = map[string]need{
@@ -25,6 +27,7 @@ var needs = map[string]need{
 	"Rollback":          arguments,
 	"CommitGroup":       arguments,
 	"Pin":               effect,
+	"Snapshot":          owner,
 	"Retain":            newGuard,
 	"RetainSnapshot":    newGuard | effect,
 	"Release":           oldGuard,

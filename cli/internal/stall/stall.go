@@ -16,7 +16,8 @@
 //   - Loads: commits; commits with short guards and a periodic OldestRequired; for a [core.Opener],
 //     the latter through a session too, on a new manager or, if XIDLAB_LONG=1, in every state.
 //   - A call may hold: the transactions that it begins or finishes, or its pin; Retain,
-//     RetainSnapshot, Release, Close and serializable calls also a guard.
+//     RetainSnapshot, Release, Close and serializable calls also a guard. Snapshot may hold its
+//     owner, and what that protects.
 //   - Memory: the bytes that the manager reaches grow by at most one per transaction, plus 1.25
 //     times the reference's growth if that holds a guard; after the long history they exceed the
 //     reference's by at most 4 KiB.

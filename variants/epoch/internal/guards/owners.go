@@ -18,7 +18,8 @@ import (
 //     If a vacuum has evicted the slot meanwhile, the CAS fails, and xid 8 claims a slot as Retain does.
 //
 // The word and the owner are two stores. Each has a tag that flips with every announcement, and they belong together
-// only if their tags agree. In between, the slot counts as held.
+// only if their tags agree. In between, the slot counts as held, even if another thread finishes the owner. So a thread
+// that stalls there holds its snapshot until it resumes, as one that stalls in Retain does.
 //
 //	I23 An announcement is replaced only after its owner has finished and the clock has passed its CSN.
 //	    So no word recurs in a slot, and a late CAS cannot evict the next owner.
