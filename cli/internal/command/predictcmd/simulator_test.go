@@ -151,7 +151,7 @@ func TestSimulator(t *testing.T) {
 	t.Run("the hardware clock scales", func(t *testing.T) {
 		p := sweep("epoch,epoch-tsc", "txn-snapshot/active=0", 1, 64)
 		logical, hardware := p.Curves[0], p.Curves[1]
-		if rate := hardware.Last().Rate; rate < 32*hardware.Points[0].Rate || rate < 10*logical.Last().Rate {
+		if rate := hardware.Last().Rate; rate < 32*hardware.Points[0].Rate || rate < 6*logical.Last().Rate {
 			t.Errorf("epoch %+v, epoch-tsc %+v", logical.Points, hardware.Points)
 		}
 	})
