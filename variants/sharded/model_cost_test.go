@@ -20,10 +20,7 @@ func (p *program) checkCost() error {
 	}
 	_, _, low, _, _ := p.got.Snapshot(core.None).Parts()
 	err := same("the lower bound of a snapshot", low, oldest)
-	for k := range p.got.guards {
-		p.kept = p.kept || p.got.oldestOwned(&p.got.guards[k]).exists()
-	}
-	if p.guarded() {
+	if p.noteKept(); p.guarded() {
 		return err
 	}
 	c := p.got.claims.Read()
@@ -35,6 +32,20 @@ func (p *program) checkCost() error {
 		err = errors.Join(err, same("the awaited instant", p.got.guards[k].records.Read().awaited, 0))
 	}
 	return err
+}
+
+// noteKept follows a call that may have run a prune.
+func (p *program) noteKept() {
+	if forgot := p.got.claims.Read().forgot; forgot != p.forgot {
+		p.forgot, p.kept = forgot, p.kept || p.hadOwner
+	}
+}
+
+func (p *program) owned() bool {
+	return slices.ContainsFunc(p.snapshots, func(s pair[core.Snapshot]) bool {
+		_, owner, _, _, _ := s.want.Parts()
+		return core.IsActive(p.want, owner)
+	})
 }
 
 func (p *program) guarded() bool {

@@ -43,6 +43,8 @@ func (p *program) run(burst, steps int) error {
 		if err := errors.Join(do(), p.compare(), p.checkSeats()); err != nil {
 			return fmt.Errorf("step %d: %w", step, err)
 		}
+		p.noteKept()
+		p.hadOwner = p.owned()
 	}
 	return p.end()
 }
@@ -61,8 +63,10 @@ type program struct {
 	open      []core.Xid
 	aborted   []core.Xid // some are pruned
 	snapshots []pair[core.Snapshot]
-	pruned    int  // so many snapshots were taken before a prune could last have run
-	kept      bool // a transaction has had a snapshot at the last prune that ran at once, or since
+	pruned    int    // so many snapshots were taken before a prune could last have run
+	forgot    uint64 // the instant at which a prune last forgot an Xid
+	kept      bool   // a prune has kept its Xids for the snapshot of a transaction
+	hadOwner  bool   // before this step; the finish of a serializable owner may run a prune first
 }
 
 func same[T comparable](what string, got, want T) error {
@@ -136,7 +140,6 @@ func (p *program) step() error {
 	case 8:
 		for range 1 + p.rng.IntN(3) { // the third is shared
 			p.snapshots = append(p.snapshots, pair[core.Snapshot]{p.got.Snapshot(x), p.want.Snapshot(x)})
-			p.kept = p.kept || p.want.Status(x) == core.Active
 		}
 	case 9, 10:
 		got, err := s.got.Retain()
@@ -153,7 +156,7 @@ func (p *program) step() error {
 		want, _ := p.want.OldestRequired()
 		return same("the horizon", got, want)
 	case 14:
-		p.pruned, p.kept = len(p.snapshots), p.kept && p.guarded()
+		p.pruned, p.kept = len(p.snapshots), p.kept && (p.guarded() || p.owned())
 		err := same("the result of PruneAborted", p.got.PruneAborted(x), p.want.PruneAborted(x))
 		return errors.Join(err, p.checkCost())
 	default:
