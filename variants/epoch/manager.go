@@ -50,7 +50,8 @@ type Manager struct {
 	// gapsLeft is the number of gaps that remained after ObserveCommitted last compacted the log.
 	// The maintenance mutex protects it.
 	gapsLeft sync.Cell[uint64]
-	sealed   atomic.Uint64 // ObserveCommitted has left no reserved xid below it; written under that mutex
+	replayed sync.Cell[core.Xid] // ObserveCommitted has left no reserved xid below it; protected likewise
+	sealed   atomic.Uint64       // the value of replayed after the last call that had to seal an xid
 
 	turns backoff.Turns // of the scans that race for oldest or horizon
 }

@@ -23,11 +23,11 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 	} else if s := m.commitReserved(x); s != core.Committed {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
 	}
-	if !m.Ordered() {
-		if from := m.scanned(); from <= x {
-			m.log.SealBelow(from, x)
-			m.sealed.Store(uint64(x) + 1)
+	if replayed := m.replayed.Write(); *replayed <= x && !m.Ordered() {
+		if m.log.SealBelow(max(*replayed, m.scanned()), x) {
+			m.sealed.Store(uint64(x) + 1) // like a scan, it has wasted a block
 		}
+		*replayed = x + 1
 	}
 	return nil
 }

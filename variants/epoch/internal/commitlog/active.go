@@ -16,8 +16,8 @@ func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
 	return x
 }
 
-// SealBelow seals the reserved xids in [from, limit), which are allocated.
-func (l *Log) SealBelow(from, limit core.Xid) {
+// SealBelow seals the reserved xids in [from, limit), which are allocated. It reports whether it found any.
+func (l *Log) SealBelow(from, limit core.Xid) (found bool) {
 	for from < limit {
 		var run status.SealRun
 		start := from
@@ -30,10 +30,12 @@ func (l *Log) SealBelow(from, limit core.Xid) {
 			}
 			for w := status.Word(c.Load()); l.unused(x, w) && !s.Reused(); w = status.Word(c.Load()) {
 				l.words.Seal(c, w, &run)
+				found = true
 			}
 			return true
 		})
 	}
+	return found
 }
 
 // FirstActive scans from x toward limit, for at most one array. It returns the first active xid and

@@ -935,6 +935,7 @@ type Manager struct {
 	guards      guards.Table
 	maintenance sync.Mutex
 	gapsLeft    sync.Cell[uint64]
+	replayed    sync.Cell[core.Xid]
 	sealed      atomic.Uint64
 	turns       backoff.Turns
 }
@@ -1476,14 +1477,12 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 	} else if s := m.commitReserved(x); s != core.Committed {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
 	}
-	if !m.Ordered() {
-		if from := m.scanned(); from <= x {
-			if fault.On == "epoch/replay-leaves-reserved" {
-			} else {
-				m.log.SealBelow(from, x)
-			}
+	if replayed := m.replayed.Write(); *replayed <= x && !m.Ordered() {
+		if fault.On == "epoch/replay-leaves-reserved" && (false) ||
+			fault.On != "epoch/replay-leaves-reserved" && (m.log.SealBelow(max(*replayed, m.scanned()), x)) {
 			m.sealed.Store(uint64(x) + 1)
 		}
+		*replayed = x + 1
 	}
 	return nil
 }
@@ -2270,4 +2269,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x782c64f309adba15
+const Edits = 0x8f2d2470ed78e961

@@ -753,7 +753,7 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	}
 	m.procArrayLock.RUnlock()
 	if fault.On == "procarray/bound-after-unlock" {
-		next = m.PeekNext()
+		data.Fill(&s, self, m.PeekNext())
 	}
 	c.Unlock()
 	return s
@@ -783,4 +783,4 @@ func (m *Manager) snapshotData(l *cache) *contract.Copy {
 	return l.last
 }
 
-const Edits = 0xbe8b970dec60f928
+const Edits = 0xadc78696fe60c08b

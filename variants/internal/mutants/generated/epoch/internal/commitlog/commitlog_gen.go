@@ -203,7 +203,7 @@ func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
 	return x
 }
 
-func (l *Log) SealBelow(from, limit core.Xid) {
+func (l *Log) SealBelow(from, limit core.Xid) (found bool) {
 	for from < limit {
 		var run status.SealRun
 		start := from
@@ -216,10 +216,12 @@ func (l *Log) SealBelow(from, limit core.Xid) {
 			}
 			for w := status.Word(c.Load()); l.unused(x, w) && !s.Reused(); w = status.Word(c.Load()) {
 				l.words.Seal(c, w, &run)
+				found = true
 			}
 			return true
 		})
 	}
+	return found
 }
 
 func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool) {
