@@ -202,8 +202,6 @@ if [[ $summary ]]; then
 	else # The gate has removed an earlier section of its own, and its new one has the last heading.
 		text=$(awk '/^### / { s = ""; on = 1 } on { s = s $0 "\n" } END { printf "%s", s }' <<<"$text")
 	fi
-	# This element holds what a benchmark has printed. GitHub masks secrets in the job's summary, but not in a comment.
-	text=$(LC_ALL=C sed 's|<samp>.*</samp>|(the output is in the log)|' <<<"$text")
 	summarize "$verdict" "The gate exited with $code. The job's log has the details."
 	if ((code > 3)); then # The gate can write a PASS and then fail to write another report.
 		printf '\n%s\n' "$text" >>"$summary"

@@ -51,7 +51,7 @@ const patience = 2 * time.Minute
 // A Skipped is a benchmark that calls b.Skip.
 type Skipped struct {
 	Benchmark Benchmark `json:"benchmark"`
-	Reason    string    `json:"reason,omitempty"` // the message passed to b.Skip
+	Reason    string    `json:"reason,omitempty"` // in a [Result], it lacks the message of b.Skip
 }
 
 // List returns the leaf benchmarks that match the pattern, in the binary's order, and those that skip
@@ -63,13 +63,13 @@ func (b Binary) List(ctx context.Context, pkg, pattern string, procs int) (found
 		case works:
 			found = append(found, bench)
 		case skips:
-			skipped = append(skipped, Skipped{bench, x.reason})
+			skipped = append(skipped, Skipped{bench, x.printed})
 		default:
-			return nil, nil, fmt.Errorf("%v: %s", bench, x.reason)
+			return nil, nil, fmt.Errorf("%v: %s", bench, cmp.Or(x.printed, x.reason))
 		}
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", pattern, err)
+		return nil, nil, fmt.Errorf("%s: %w\n%s", pattern, err, printedBy(err))
 	}
 	return found, skipped, nil
 }

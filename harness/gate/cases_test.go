@@ -62,7 +62,7 @@ func runGate(t *testing.T, o Options) *Result {
 	cfg := e.Config()
 	cfg.Budget, cfg.Prepare = e.Left(), nil
 	cfg.Progress = func(p Progress) {
-		if p.Report.Verdict == Pass && e.candidate(p.Subject.Benchmark).look.dependent() {
+		if c := e.candidate(p.Subject.Benchmark); p.Report.Verdict == Pass && (c.look.dependent() || c.concurrent && o.LacksCPU) {
 			t.Errorf("the progress shows a PASS that the result will not have: %v", p.Report)
 		}
 	}
@@ -103,10 +103,25 @@ func wantOutcomes(t *testing.T, r *Result, verdict Verdict, want map[string]stri
 	}
 }
 
+const seeLog, crashed = ", and the log has its output", "it ended with exit status 2" + seeLog
+
+// logOf collects what the gate passes on of the benchmarks' own output.
+func logOf(o *Options) *strings.Builder {
+	log := new(strings.Builder)
+	o.OnOutput = func(lines string) { log.WriteString(lines) }
+	return log
+}
+
 func TestOrdinaryBenchmarks(t *testing.T) {
 	testsize.Compiles(t)
 	o := casesOptions(t, ".")
 	o.Skip, o.AllowNew, o.AllocTolerance, o.ContentionCPUs = "NumCPU", true, 0.01, 2
+	log := logOf(&o)
+	defer func() {
+		matches(t, log.String(), `Data/small in the base \w+ printed:\n.*: no data.bin\n`,
+			`Skips in the working tree printed:\n.*: no GPU\n`, `Broken/panics in the working tree printed:\n\| panic: no route\n`,
+			`Broken/base in the base \w+ printed:\n.*: loading\n.*: bad checksum\n`, `\n\| panic: second iteration\n`)
+	}()
 	wantOutcomes(t, judge(t, o), Fail, map[string]string{
 		"Healthy":            "PASS",
 		"Print":              "FAIL: 300.0 % slower, confirmed",
@@ -115,18 +130,18 @@ func TestOrdinaryBenchmarks(t *testing.T) {
 		"Route//users":       "PASS",
 		"Route//users/1":     "FAIL: 100.0 % slower",
 		"Bytes":              "PASS",
-		"Data/small":         `ERROR: the benchmark is skipped at run time in the base .*\(no data.bin\): .*create them with -setup`,
+		"Data/small":         `ERROR: the benchmark is skipped at run time in the base .*\(the log has the reason\): .*create them with -setup`,
 		"Twin":               "ERROR: .*another benchmark has its name",
 		"Glob/empty":         "PASS",
 		"Glob/file=data.bin": "ERROR: .*its name refers to the file data.bin.*-setup",
-		"Skips":              "skipped: no GPU$",
+		"Skips":              "skipped: the log has the reason$",
 		"Renamed/false":      "ERROR: .*-allow-removed",
 		"Renamed/true":       "new",
-		"Broken/panics":      "ERROR: the working tree: panic: no route$",
-		"Broken/base":        "ERROR: the base .*bad checksum; -skip",
+		"Broken/panics":      "ERROR: the working tree: " + crashed + "$",
+		"Broken/base":        "ERROR: the base .*it failed" + seeLog + "; -skip",
 		"Broken/hangs":       "ERROR: the working tree: it did not end within 10s.*-timeout",
 		"Broken/exits":       "ERROR: .*exit status 0.*; -skip",
-		"Broken/late":        "ERROR: the working tree: panic: second iteration$",
+		"Broken/late":        "ERROR: the working tree: " + crashed + "$",
 		"Broken/sound":       "PASS",
 		"Procs/procs=1":      "PASS",
 		"Procs/procs=2-2":    "PASS",
@@ -153,17 +168,24 @@ func TestOneCPU(t *testing.T) {
 		"Renamed/true":                   "ERROR: .*-allow-new",
 		"Bytes":                          "FAIL: 8208 → 8216 B/op", // no tolerance
 	})
+	o.Targets[0].Bench, o.LacksCPU = "Mutex|Healthy", true
+	const gap = "INCONCLUSIVE: contention was not measured.* -cpu 1$"
+	wantOutcomes(t, runGate(t, o), Inconclusive, map[string]string{"Mutex": gap, "Healthy": "PASS: $"})
+	o.Targets[0].Bench, o.ContentionCPUs = "Healthy|Print$", 0 // as for the built-in workloads
+	wantOutcomes(t, runGate(t, o), Fail, map[string]string{"Healthy": gap, "Print": "FAIL"})
 }
 
 func TestFailingTestMain(t *testing.T) {
 	testsize.Compiles(t)
 	o := casesOptions(t, "Healthy")
-	for main, want := range map[string]string{
-		"fails":   "ERROR: the working tree: exit status 1: no database",
-		"returns": "ERROR: the benchmark is skipped at run time in the working tree.*TestMain did not run it: no docker",
+	for _, c := range []struct{ main, want, printed string }{
+		{"fails", "ERROR: the working tree: it ended with exit status 1", "no database"},
+		{"returns", "ERROR: the benchmark is skipped at run time in the working tree.*TestMain did not run it", "no docker"},
 	} {
-		t.Setenv("CASES_MAIN", main)
-		wantOutcomes(t, judge(t, o), Error, map[string]string{"Healthy": want})
+		t.Setenv("CASES_MAIN", c.main)
+		log := logOf(&o)
+		wantOutcomes(t, judge(t, o), Error, map[string]string{"Healthy": c.want + seeLog})
+		matches(t, log.String(), c.printed)
 	}
 }
 
@@ -207,7 +229,7 @@ func TestFirstBenchmark(t *testing.T) {
 		t.Errorf("%v ns/op, want 10000", ns)
 	}
 	o.Targets[0].Bench = "Broken/late"
-	wantOutcomes(t, judge(t, o), Error, map[string]string{"Broken/late": "ERROR: .*second iteration"})
+	wantOutcomes(t, judge(t, o), Error, map[string]string{"Broken/late": "ERROR: .*" + crashed})
 	o.Targets[0].Bench = "Skips"
 	wantOutcomes(t, judge(t, o), Error, map[string]string{"Skips": "new"})
 }
@@ -218,7 +240,7 @@ func TestResumeAfterError(t *testing.T) {
 	e := mustOpen(t, casesOptions(t, "Healthy"))
 	t.Setenv("CASES_MAIN", "fails")
 	s := mustStart(t, e)
-	wantOutcomes(t, e.Result(s), Error, map[string]string{"Healthy": "ERROR: .*no database"})
+	wantOutcomes(t, e.Result(s), Error, map[string]string{"Healthy": "ERROR: .*exit status 1" + seeLog})
 	t.Setenv("CASES_MAIN", "")
 	if err := e.Calibrate(t.Context(), s); err != nil || s.Subjects[0].Error != "" || s.Subjects[0].Iterations != 100 {
 		t.Errorf("%+v, %v", s.Subjects[0], err)
@@ -230,7 +252,7 @@ func TestBinaryMethods(t *testing.T) {
 	e := mustOpen(t, casesOptions(t, "Healthy"))
 	binary := e.runner(B, e.Benchmarks[0], e.First[0]).Binary
 	found, skipped, err := binary.List(t.Context(), "p", "Print$|Skips", 2)
-	if err != nil || len(found) != 1 || found[0].ID() != "p.Print-2" || len(skipped) != 1 || skipped[0].Reason != "no GPU" {
+	if err != nil || len(found) != 1 || found[0].ID() != "p.Print-2" || len(skipped) != 1 || !strings.HasSuffix(skipped[0].Reason, ": no GPU") {
 		t.Fatalf("%v, %v, %v", found, skipped, err)
 	}
 	if _, _, err := binary.List(t.Context(), "p", "Broken/panics", 1); err == nil || !strings.Contains(err.Error(), "panic: no route") {
@@ -257,10 +279,10 @@ func TestRemedyReplacesSkip(t *testing.T) {
 	o := casesOptions(t, "Broken/(panics|base|exits|late)")
 	o.Remedy = "mend it"
 	wantOutcomes(t, runGate(t, o), Error, map[string]string{
-		"Broken/panics": "ERROR: the working tree: panic: no route; mend it$",
-		"Broken/base":   "ERROR: the base .*bad checksum; mend it",
+		"Broken/panics": "ERROR: the working tree: " + crashed + "; mend it$",
+		"Broken/base":   "ERROR: the base .*it failed" + seeLog + "; mend it",
 		"Broken/exits":  `ERROR: .*; mend it \(both sides`,
-		"Broken/late":   "ERROR: the working tree: panic: second iteration; mend it$",
+		"Broken/late":   "ERROR: the working tree: " + crashed + "; mend it$",
 	})
 }
 

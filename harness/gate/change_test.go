@@ -119,9 +119,9 @@ func BenchmarkAlloc(b *testing.B) { for range b.N { Grow() }; takes(b, 1000); b.
 	}
 	matches(t, printed(t, r),
 		`Periodic +accepted +1000 +1500 .*FAIL: long samples decide`, `Once +PASS .*long samples decide.*\)\n`,
-		`Limited +PASS .*short samples only: a long one fails on the base .*full\)\n`, `Crash +ERROR .*panic: late`,
+		`Limited +PASS .*short samples only: a long one fails on the base .*status 1, and the log.*\)\n`, `Crash +ERROR .*exit status 2`,
 		`Queries +accepted .*FAIL: worse: 1 → 2 q\n`, `Input +PASS .*8 → 4 MB/s; the benchmark's source changed \(p_test.go\)\n`,
-		`Goroutine/sub +PASS .*starts goroutines`, `Database +skipped`, `1 with short samples only`, `both sides read`, `ignores -benchtime=5s`, `-accept All has no effect`,
+		`Goroutine/sub-2 +PASS`, `Database +skipped`, `1 with short samples only`, `both sides read`, `ignores -benchtime=5s`, `-accept All has no effect`,
 		`m.Grow: 6\d.\d+ → 6\d\d B/op \(p.go:4\)`, `::error title=FAIL%3A Alloc,file=p.go,line=4::`,
 		`title=ERROR%3A Crash,file=p_test.go,line=8::`)
 	if kept, _ := filepath.Glob(filepath.Join(o.Dir, ".git/*/Alloc-*.mem.pprof")); len(kept) != 2 {
@@ -235,5 +235,20 @@ func BenchmarkMetric(b *testing.B) { takes(b, 1000); b.ReportMetric(float64(Cost
 	for _, write := range []func(io.Writer) error{r.WriteTable, r.WriteMarkdown, r.WriteAnnotations} {
 		matches(t, reportText(t, write), `Both is 10.0× slower .*m.Grow, p.go:4`, `m.Grow: .* B/op \(p.go:4\)`,
 			`it reaches changed code in m.Cost`)
+	}
+}
+
+func TestAfterSetup(t *testing.T) {
+	testsize.Compiles(t)
+	o := change(t, map[string]string{"p.go": "package p"})
+	o.Setup, o.Tests = "echo Chosen >generated.txt", map[string][]byte{}
+	o.AfterSetup = func(o *Options) error {
+		name := strings.TrimSpace(testfile.Read(t, filepath.Join(o.Dir, "generated.txt")))
+		o.Targets = []Target{{Packages: o.Targets[0].Packages, Bench: name, CPUs: 1}}
+		o.Tests[o.Dir] = []byte(testFile("func Benchmark" + name + "(*testing.B) {}\nfunc BenchmarkOther(*testing.B) {}"))
+		return nil
+	}
+	if e := mustOpen(t, o); len(e.Benchmarks) != 1 || e.Benchmarks[0].String() != "Chosen" {
+		t.Errorf("the benchmarks are %v", e.Benchmarks)
 	}
 }

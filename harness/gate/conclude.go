@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"xidlab/harness/gate/internal/benchout"
+	"xidlab/harness/gate/internal/benchsource"
 	"xidlab/internal/format"
 )
 
@@ -16,7 +16,7 @@ func (e *Experiment) Result(s *State) *Result {
 	r := &Result{
 		Schema: ResultSchema, Base: e.Base, Commit: e.Commit, Dirty: e.Dirty, Rule: e.Rule, Seed: e.Seed,
 		Layouts: e.First, CPUs: e.CPUs, Slice: e.Slice, New: e.New, Skipped: e.Skipped,
-		Removed: e.Removed, NewNanos: e.newNanos, AllocTolerance: e.AllocTolerance, Long: e.Long, quotes: e.quotes,
+		Removed: e.Removed, NewNanos: e.newNanos, AllocTolerance: e.AllocTolerance, Long: e.Long,
 	}
 	for _, b := range s.Subjects {
 		switch report := e.report(b); {
@@ -32,6 +32,8 @@ func (e *Experiment) Result(s *State) *Result {
 	for i := range r.Benchmarks {
 		e.describeSource(&r.Benchmarks[i])
 	}
+	reached := len(r.Benchmarks)
+	r.Benchmarks = append(r.Benchmarks, e.nested()...)
 	for _, b := range e.New {
 		if e.candidate(b).repaired {
 			r.Repaired = append(r.Repaired, b)
@@ -39,12 +41,12 @@ func (e *Experiment) Result(s *State) *Result {
 	}
 	e.accept(r.Benchmarks)
 	e.noteUnjudged(r.Benchmarks)
-	e.noteRuledOut(s, r.Benchmarks)
+	e.noteRuledOut(s, r.Benchmarks[:reached])
 	switch r.Verdict = Overall(r.Benchmarks); {
 	case r.Verdict == Pass && len(r.Unmeasured) > 0 &&
 		!slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.measured() }):
 		r.Verdict = Inconclusive
-	case len(r.Benchmarks) > 0:
+	case reached > 0:
 	case e.allSkip():
 		r.Verdict = Error
 	case slices.ContainsFunc(e.Removed, func(b Benchmark) bool { return e.candidate(b).has(works) }):
@@ -55,9 +57,12 @@ func (e *Experiment) Result(s *State) *Result {
 	return r
 }
 
-// report returns the final report on b, which says if contention was not measured.
+// amend adds what the blocks cannot show.
+func (e *Experiment) amend(r Report) Report { return e.withContention(e.withDependence(r)) }
+
+// report returns the final report on b.
 func (e *Experiment) report(b *Subject) Report {
-	r := e.withDependence(e.Rule.final(b, e.AllocTolerance))
+	r := e.amend(e.Rule.final(b, e.AllocTolerance))
 	deciding := new(Report).clean(b.First)
 	if r.Long.TimeDiffers {
 		deciding = r.long
@@ -72,18 +77,19 @@ func (e *Experiment) report(b *Subject) Report {
 	if b.exposure == unaffected && r.Verdict != Pass && len(b.First) > 0 {
 		r.Notes = append(r.Notes, contradiction)
 	}
-	if r.Identical || slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 }) {
-		return r
-	}
-	if concurrent := e.candidate(b.Benchmark).concurrent; concurrent && e.ContentionCPUs == 1 {
-		r.causes = append(causesOf(r.Reason, r.causes), noContention)
-		r.Reason = strings.TrimPrefix(r.Reason+"; "+noContention, "; ")
-	} else if !concurrent && e.facts(b.Package).goroutines[function(b.Bench)].starts {
-		r.Notes = append(r.Notes, goroutinesOnOneCPU)
-	} else if r.Verdict == Pass && e.candidate(b.Benchmark).untraced {
-		r.Notes = append(r.Notes, notTraced)
-	}
 	return r
+}
+
+// nested returns a report on each selected benchmark of a changed module that the patterns do not reach.
+func (e *Experiment) nested() (reports []Report) {
+	for _, dir := range slices.Sorted(maps.Keys(e.sides.Unreached)) {
+		functions, _ := benchsource.Selected(e.sides.Unreached[dir], e.Targets[0].Bench, e.Skip) // Open has checked them
+		for _, name := range functions {
+			reports = append(reports, Report{Benchmark: Benchmark{Package: dir, Bench: name, CPUs: 1}, Verdict: Inconclusive,
+				Reason: "-pkg misses this changed module: run the gate in it, and add -accept " + dir + " here"})
+		}
+	}
+	return reports
 }
 
 // noteUnjudged names the remedy for verdicts without long samples and metrics without a direction.

@@ -5,10 +5,11 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 )
 
-const noContention = "contention was not measured: the benchmark runs goroutines in parallel, but had only one CPU"
+const noContention = "contention was not measured: the benchmark had only one CPU"
 
 // addConcurrent marks the concurrent benchmarks of a group, and adds their cases on
 // [Options.ContentionCPUs] CPUs.
@@ -55,95 +56,61 @@ func (e *Experiment) addConcurrent(ctx context.Context, g *group) error {
 // mostTraced is the most sub-benchmarks of one function that are traced one by one.
 const mostTraced = 16
 
-// markConcurrent takes execution traces of one iteration. The first usually names the concurrent functions. It halves
-// the set of the others while that shows concurrency, and then traces the sub-benchmarks of the concurrent ones. It
-// stops after a tenth of the remaining budget, and marks a function as concurrent only if a trace has shown that.
+// markConcurrent takes an execution trace of one iteration of all functions, and then traces the sub-benchmarks of the
+// concurrent ones. It stops after a tenth of the remaining budget. A function without a trace counts as concurrent.
 func (e *Experiment) markConcurrent(ctx context.Context, g *group, usable map[string][]*candidate, unusable []string) {
 	reserve := e.Left() / 10 * 9
-	found := map[string]goroutineUse{}
-	var search func(functions, others []string)
-	search = func(functions, others []string) {
-		if !slices.ContainsFunc(functions, func(name string) bool {
-			return slices.ContainsFunc(usable[name], (*candidate).compared)
-		}) {
-			return
-		}
-		use, err := e.trace(ctx, g, query{bench: g.target.Bench, skip: e.Skip, without: others}, reserve)
-		var named, rest []string
-		for _, name := range functions {
-			if own := e.facts(g.pkg.Path).goroutines[name]; own.concurrent() {
-				named, found[name] = append(named, name), own
-			} else {
-				rest = append(rest, name)
-			}
-		}
-		switch half := len(functions) / 2; {
-		case err == nil && !use.concurrent():
-		case len(named) > 0:
-			search(rest, slices.Concat(others, named))
-		case half > 0:
-			search(functions[:half], slices.Concat(others, functions[half:]))
-			search(functions[half:], slices.Concat(others, functions[:half]))
-		case err == nil:
-			found[functions[0]] = use
-		default:
-			for _, c := range usable[functions[0]] {
-				c.untraced = true
-			}
-		}
-	}
-	search(slices.Sorted(maps.Keys(usable)), unusable)
-	for _, c := range g.candidates {
-		use, leaves := found[function(c.Bench)], usable[function(c.Bench)]
-		if !use.concurrent() || !c.compared() || !slices.Contains(leaves, c) {
-			continue
-		}
-		if len(leaves) > 1 && len(leaves) <= mostTraced {
-			if own, err := e.trace(ctx, g, query{bench: c.pattern(), skip: c.pattern() + "/^"}, reserve); err == nil {
-				use = own
-			}
-		}
-		c.concurrent, c.runParallel = use.concurrent(), use.runParallel
-	}
-}
-
-func (u goroutineUse) concurrent() bool { return u.runParallel || u.waits }
-
-// trace reports whether the query runs goroutines in parallel on either side. It fails once only reserve is left.
-func (e *Experiment) trace(ctx context.Context, g *group, q query, reserve time.Duration) (
-	use goroutineUse, err error) {
-	file := filepath.Join(e.sides.Scratch, "trace")
-	for _, side := range []Side{B, A} {
-		if e.Left() < reserve {
-			return use, errTimeUp
-		}
-		r := e.runner(side, Benchmark{Package: g.pkg.Path, CPUs: g.target.CPUs}, e.First[0])
-		if _, err := r.pass(ctx, q, e.budget, "-test.trace="+file); err != nil {
-			return use, err
-		}
-		e.findGoroutines(g.pkg.Path, file)
-		if use.runParallel, err = traceHas(file, runParallelFunc); use.runParallel || err != nil {
-			break
-		}
-		if use.waits, err = traceHas(file, waitFunc); use.waits || err != nil {
-			break
-		}
-	}
-	return use, err
-}
-
-const notTraced = "tracing failed or ran out of time, so contention may not have been measured; add -cpu 1,2"
-
-const goroutinesOnOneCPU = "contention was not measured: its function starts goroutines, but had one CPU; add -cpu 1,2"
-
-// findGoroutines reads the first execution trace of a package, which covers all its benchmarks.
-func (e *Experiment) findGoroutines(pkg, file string) {
-	f := e.facts(pkg)
-	if f.goroutines != nil {
+	if !slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(usable))...), (*candidate).compared) {
 		return
 	}
-	f.goroutines = map[string]goroutineUse{}
-	if err := readGoroutines(file, f.goroutines); err != nil {
-		e.note("cannot tell which benchmarks start goroutines (" + err.Error() + "); -cpu 1,2 measures contention in all")
+	found, err := e.trace(ctx, g, query{bench: g.target.Bench, skip: e.Skip, without: unusable}, reserve)
+	if err != nil {
+		e.note("all benchmarks of " + g.pkg.Path + " count as concurrent, because tracing failed or ran out of time; -cpu 1 measures them only on one CPU")
 	}
+	for _, c := range g.candidates {
+		use, leaves := found[function(c.Bench)], usable[function(c.Bench)]
+		if !c.compared() || !slices.Contains(leaves, c) {
+			continue
+		}
+		if use.concurrent && len(leaves) > 1 && len(leaves) <= mostTraced {
+			if own, err := e.trace(ctx, g, query{bench: c.pattern(), skip: c.pattern() + "/^"}, reserve); err == nil {
+				use = own[function(c.Bench)]
+			}
+		}
+		c.concurrent, c.runParallel = use.concurrent || err != nil, use.runParallel
+	}
+}
+
+// trace returns what each function of the query does on either side. It runs them on two CPUs, because code may start
+// no goroutines on one. It fails once only reserve is left.
+func (e *Experiment) trace(ctx context.Context, g *group, q query, reserve time.Duration) (map[string]goroutineUse, error) {
+	found, file := map[string]goroutineUse{}, filepath.Join(e.sides.Scratch, "trace")
+	for _, side := range []Side{B, A} {
+		if e.Left() < reserve {
+			return found, errTimeUp
+		}
+		r := e.runner(side, Benchmark{Package: g.pkg.Path, CPUs: max(g.target.CPUs, 2)}, e.First[0])
+		if _, err := r.pass(ctx, q, e.budget, "-test.trace="+file); err != nil {
+			return found, err
+		}
+		if err := readGoroutines(file, found); err != nil {
+			return found, err
+		}
+	}
+	return found, nil
+}
+
+// withContention says if a concurrent benchmark had one CPU. It then passes only if the user has chosen that.
+func (e *Experiment) withContention(r Report) Report {
+	switch {
+	case r.Identical || r.Verdict == Undecided || slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 }):
+	case e.ContentionCPUs == 1 && e.candidate(r.Benchmark).concurrent, e.ContentionCPUs == 0 && e.LacksCPU:
+		cause := noContention
+		if e.LacksCPU && r.Verdict == Pass {
+			r.Verdict, cause = Inconclusive, cause+"; use a machine with two, or accept that with -cpu 1"
+		}
+		r.causes = append(causesOf(r.Reason, r.causes), cause)
+		r.Reason = strings.TrimPrefix(r.Reason+"; "+cause, "; ")
+	}
+	return r
 }

@@ -6,31 +6,71 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
 
-// The first trace uses up the time for tracing, so the base is never traced.
-func TestUntracedIsNotConcurrent(t *testing.T) {
+func TestConcurrentBenchmarksGetTwoCPUs(t *testing.T) {
 	testsize.Compiles(t)
 	traced := filepath.Join(t.TempDir(), "traced")
 	t.Setenv("TRACED", traced)
 	o := change(t, map[string]string{"p_test.go": testFile(`
-func BenchmarkPlain(b *testing.B) { if tracing() { os.WriteFile(os.Getenv("TRACED"), nil, 0o666) }; takes(b, 1000) }
-func BenchmarkWaits(b *testing.B) { b.Run("sub", func(b *testing.B) { wait(); takes(b, 1000) }) }
-func BenchmarkParallel(b *testing.B) { b.RunParallel(func(p *testing.PB) { for p.Next() {} }); takes(b, 1000) }`),
+func BenchmarkPlain(b *testing.B) { if tracing() { os.WriteFile(os.Getenv("TRACED"), nil, 0o666) }; collect(); takes(b, 1000) }
+func BenchmarkSome(b *testing.B) {
+	b.Run("plain", func(b *testing.B) { takes(b, 1000) })
+	b.Run("starts", func(b *testing.B) { start(); takes(b, 1000) })
+}
+func BenchmarkFormerly(b *testing.B) { «start();|» takes(b, 1000) }
+func BenchmarkOnlyOnTwo(b *testing.B) { if procs(0) > 1 { start() }; takes(b, 1000) }
+func BenchmarkPool(b *testing.B) { for range 100 { jobs <- 1; <-jobs }; takes(b, 1000) }
+func BenchmarkPoolWaits(b *testing.B) { wait(); takes(b, 1000) }`),
 		"p.go": `package p
-import ("runtime"; "runtime/trace"; "sync")
-var tracing = trace.IsEnabled
-func wait() { for range 100 { var g sync.WaitGroup; g.Add(1); go func() { runtime.Gosched(); g.Done() }(); g.Wait() } }`})
+import ("runtime"; "runtime/trace"; "sync"; "time")
+var tracing, collect, procs = trace.IsEnabled, runtime.GC, runtime.GOMAXPROCS
+var jobs, group = make(chan int), make(chan *sync.WaitGroup, 1)
+func init() {
+	go func() { for { jobs <- <-jobs } }()
+	go func() { for g := range group { time.Sleep(time.Microsecond); g.Done() } }()
+}
+func start() { go func() {}() }
+func wait() { for range 20 { var g sync.WaitGroup; g.Add(1); group <- &g; g.Wait() } }`})
 	o.Identity, o.ContentionCPUs, o.Budget, o.Timeout = false, 2, 2*time.Hour, 2*time.Hour
-	o.Now = func() (now time.Time) {
+	want := map[string]string{"Plain": "PASS: $", "Some/plain": "PASS: $"}
+	for _, name := range []string{"Some/starts", "Formerly", "OnlyOnTwo", "Pool", "PoolWaits"} {
+		want[name], want[name+"-2"] = "PASS: $", "PASS: $"
+	}
+	wantOutcomes(t, runGate(t, o), Pass, want)
+
+	// The first trace uses up the time for tracing, so the base is never traced.
+	if err := os.Remove(traced); err != nil {
+		t.Fatal(err)
+	}
+	o.Targets[0].Bench, o.Now = "Plain", func() (now time.Time) {
 		if _, err := os.Stat(traced); err == nil {
 			return now.Add(time.Hour)
 		}
 		return now
 	}
 	r := runGate(t, o)
-	wantOutcomes(t, r, Pass, map[string]string{
-		"Plain": "PASS", "Waits/sub": "PASS", "Waits/sub-2": "PASS", "Parallel": "PASS", "Parallel-2": "PASS"})
-	matches(t, printed(t, r), `Plain +PASS .*contention may not have been measured`)
+	wantOutcomes(t, r, Pass, map[string]string{"Plain": "PASS", "Plain-2": "PASS"})
+	matches(t, printed(t, r), `count as concurrent, because tracing failed`)
+}
+
+func TestChangedNestedModule(t *testing.T) {
+	testsize.Compiles(t)
+	bench := testFile("func BenchmarkF(b *testing.B) { takes(b, 1000) }")
+	o := change(t, map[string]string{
+		"p_test.go": testFile("func BenchmarkRoot(b *testing.B) { takes(b, 1000) }\nfunc BenchmarkSkips(b *testing.B) { b.Skip() }"),
+		"db/go.mod": "module m/db", "db/p_test.go": bench, "db/inner/p.go": "package p // «a|b»",
+		"db2/go.mod": "module m/db2", "db2/p_test.go": testFile("func BenchmarkOther(*testing.B) {}"), "db2/README.md": "«a|b»",
+	})
+	const gap = "INCONCLUSIVE: .* -accept ./db here"
+	wantOutcomes(t, runGate(t, o), Inconclusive, map[string]string{"Root": "PASS", "Skips": "skipped", "F": gap})
+	o.Accept = []string{"db/"}
+	wantOutcomes(t, runGate(t, o), Pass, map[string]string{"Root": "PASS", "Skips": "skipped", "F": gap})
+	o.Skip = "Root" // an accepted gap is no measurement
+	wantOutcomes(t, runGate(t, o), Error, map[string]string{"Skips": "skipped", "F": gap})
+	o.Accept, o.Skip = nil, "F|Skips"
+	testfile.Write(t, filepath.Join(o.Dir, "db2/untracked.go"), "package p")
+	wantOutcomes(t, runGate(t, o), Inconclusive, map[string]string{"Root": "PASS", "Other": "INCONCLUSIVE"})
 }

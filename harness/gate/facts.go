@@ -9,11 +9,10 @@ import (
 
 // packageFacts is what the binaries and the listing showed about a package.
 type packageFacts struct {
-	units      benchout.Units
-	identical  bool                    // its binaries and testdata are equal
-	mayRun     bool                    // it is identical, but may run a changed program as a process
-	change     *reach.Change           // between its binaries; nil if they were not compared
-	goroutines map[string]goroutineUse // by benchmark function; nil before a trace
+	units     benchout.Units
+	identical bool          // its binaries and testdata are equal
+	mayRun    bool          // it is identical, but may run a changed program as a process
+	change    *reach.Change // between its binaries; nil if they were not compared
 }
 
 func (e *Experiment) facts(pkg string) *packageFacts {

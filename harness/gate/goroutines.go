@@ -2,10 +2,10 @@ package gate
 
 import (
 	"bufio"
-	"bytes"
 	"io"
 	"os"
 	"path"
+	"regexp"
 	"strings"
 
 	"golang.org/x/exp/trace"
@@ -15,12 +15,19 @@ import (
 
 // A goroutineUse is what an execution trace shows of a benchmark function and its sub-benchmarks.
 type goroutineUse struct {
-	starts      bool // it starts a goroutine; those of the runtime and of package testing do not count
+	concurrent  bool // it starts a goroutine, or waits for one that may have started earlier
 	runParallel bool
-	waits       bool // for a sync.WaitGroup
 }
 
-const runParallelFunc, waitFunc = "testing.(*B).RunParallel", "sync.(*WaitGroup).Wait"
+const runParallelFunc = "testing.(*B).RunParallel"
+
+// waiting matches the functions in which one goroutine waits for another.
+var waiting = regexp.MustCompile(`^(runtime\.(chan|selectgo)|sync\.\(\*(WaitGroup|Cond)\))`)
+
+// isMachinery reports whether a function belongs to the runtime or to package testing, whose goroutines do not count.
+func isMachinery(function string) bool {
+	return strings.HasPrefix(function, "runtime.") || strings.HasPrefix(function, "testing.")
+}
 
 // readGoroutines adds what a trace shows of each benchmark function.
 func readGoroutines(file string, found map[string]goroutineUse) error {
@@ -53,17 +60,16 @@ func readGoroutines(file string, found map[string]goroutineUse) error {
 		if owner == "" {
 			owner = outermostBenchmark(event.Stack())
 		}
-		use := found[owner]
+		use, callee := found[owner], ""
 		for frame := range event.Stack().Frames() {
 			use.runParallel = use.runParallel || frame.Func == runParallelFunc
-			use.waits = use.waits || frame.Func == waitFunc
+			use.concurrent = use.concurrent || use.runParallel || !isMachinery(frame.Func) && waiting.MatchString(callee)
+			callee = frame.Func
 		}
 		if from == trace.GoNotExist {
 			owners[change.Resource.Goroutine()] = owner
 			for start := range change.Stack.Frames() {
-				if !strings.HasPrefix(start.Func, "runtime.") && !strings.HasPrefix(start.Func, "testing.") {
-					use.starts = true
-				}
+				use.concurrent = use.concurrent || !isMachinery(start.Func)
 			}
 		}
 		if owner != "" {
@@ -79,25 +85,4 @@ func outermostBenchmark(stack trace.Stack) (function string) {
 		}
 	}
 	return function
-}
-
-// traceHas reports whether a stack in an execution trace has the function. Every version of
-// the format stores function names as plain text.
-func traceHas(file, function string) (bool, error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return false, err
-	}
-	defer f.Close()
-	const chunk = 64 << 10
-	for r := bufio.NewReaderSize(f, chunk); ; {
-		data, err := r.Peek(chunk)
-		if found := bytes.Contains(data, []byte(function)); found || err == io.EOF {
-			return found, nil
-		}
-		if err != nil {
-			return false, err
-		}
-		_, _ = r.Discard(chunk - len(function)) // these bytes are buffered
-	}
 }

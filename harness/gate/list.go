@@ -22,12 +22,13 @@ const (
 // An entry is a benchmark on one side. Any status but works also covers the
 // sub-benchmarks that have no entry.
 type entry struct {
-	name   string
-	status status
-	reason string
-	hung   bool          // it failed by a timeout
-	cost   time.Duration // of a process that runs one iteration of it
-	sample Slice         // of that iteration
+	name    string
+	status  status
+	reason  string
+	printed string        // see [failedError]
+	hung    bool          // it failed by a timeout
+	cost    time.Duration // of a process that runs one iteration of it
+	sample  Slice         // of that iteration
 }
 
 // A listing is the entries of one test binary, in the order in which it runs them.
@@ -88,10 +89,10 @@ func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, 
 		}
 	}
 	// rest accounts for the functions that no process has completed.
-	rest := func(s status, reason string) listing {
+	rest := func(s status, cause *failedError) listing {
 		for _, name := range q.functions {
 			if !slices.Contains(q.without, name) {
-				add(entry{name: name, status: s, reason: reason})
+				add(cause.entry(name, s))
 			}
 		}
 		return all
@@ -99,8 +100,8 @@ func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, 
 	q.without = slices.Clone(q.without)
 	for restarts := 0; ; restarts++ {
 		p, err := r.pass(ctx, q, limit)
-		failure, failed := errors.AsType[*failedError](err)
-		if err != nil && !failed && err != errTimeUp {
+		failure, crashed := errors.AsType[*failedError](err)
+		if err != nil && !crashed && err != errTimeUp {
 			return nil, err
 		}
 		add(p.entries...)
@@ -109,28 +110,28 @@ func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, 
 		q.without = append(q.without, completed...)
 		switch {
 		case err == errTimeUp:
-			return rest(unlisted, err.Error()), nil
-		case failed && len(p.functions) == 0:
-			return rest(fails, failure.why), nil
+			return rest(unlisted, failed(err.Error(), "")), nil
+		case crashed && len(p.functions) == 0:
+			return rest(fails, failure), nil
 		case p.ended || len(p.functions) == 0:
 			// A failure after the last benchmark recurs in the calibration of those that cause it.
-			return rest(skips, p.out.Cause(0, "TestMain did not run it")), nil
-		case !failed:
-			failure = &failedError{why: p.out.Cause(0, "it ended the process with exit status 0")}
+			return rest(skips, failed("TestMain did not run it", p.out.Cause(0))), nil
+		case !crashed:
+			failure = failed("it ended the process with exit status 0", p.out.Cause(0))
 		}
 		if repeated || restarts == mostRestarts {
-			return rest(fails, failure.why), nil
+			return rest(fails, failure), nil
 		}
 		if len(completed) > 0 && failure.hung == 0 || len(p.open) == 0 {
 			continue // a goroutine of an earlier function may have crashed: try without those
 		}
-		culprit := entry{name: p.open[len(p.open)-1].name, status: fails, reason: failure.why, hung: failure.hung > 0}
+		culprit := failure.entry(p.open[len(p.open)-1].name, fails)
 		if p.running && len(p.entries) > 0 && failure.hung == 0 { // or one of an earlier sibling
 			s, err := r.sample(ctx, Benchmark{Bench: culprit.name}, q.benchtime())
 			if err == nil {
 				culprit = entry{name: culprit.name, status: works, cost: s.wall, sample: s.Slice}
-			} else if err != errNoResult {
-				culprit.reason = err.Error()
+			} else if alone, ok := errors.AsType[*failedError](err); ok && alone != errNoResult {
+				culprit.reason, culprit.printed = alone.why, alone.printed
 			}
 		}
 		add(culprit)

@@ -22,6 +22,7 @@ func (e *Experiment) longSampler(ctx context.Context, b *Subject, side Side, lay
 		}
 		if failure, ok := errors.AsType[*failedError](onBase); ok {
 			b.Long.Obstacle = "a long one fails on the base (" + failure.why + ")"
+			e.log(b.String()+" in "+e.sides.Trees[A].Name, failure.printed)
 			return s, errObstacle
 		}
 		return s, err

@@ -11,8 +11,7 @@ import (
 	"xidlab/internal/format"
 )
 
-// WriteMarkdown writes a summary in Markdown. It has the text of [Result.WriteTable], and collapsed statistics. If r
-// comes from [Experiment.Result], what a benchmark has printed is inside the HTML element samp.
+// WriteMarkdown writes a summary in Markdown. It has the text of [Result.WriteTable], and collapsed statistics.
 func (r *Result) WriteMarkdown(w io.Writer) error { return r.WriteMarkdownWithin(w, math.MaxInt) }
 
 // WriteMarkdownWithin writes a summary of at most that many bytes. It leaves out statistics, then notes and then the
@@ -21,11 +20,7 @@ func (r *Result) WriteMarkdownWithin(w io.Writer, size int) error {
 	const leastNotes = 50
 	const largeSuite = 100 // the statistics of more benchmarks leave out those with unchanged code
 	all := r.ordered()
-	d, inLead := r.digest(all), quotes{}
-	if len(all) > 0 && r.quotes.markdown(all[0].Reason) != format.MarkdownText(all[0].Reason) {
-		inLead.add(all[0].briefCause()) // it may end within a quote
-	}
-	lead := inLead.markdown(r.lead(all))
+	d, lead := r.digest(all), format.MarkdownText(r.lead(all))
 	if len(all) > largeSuite {
 		all = slices.DeleteFunc(all, func(o outcome) bool { return o.Identical })
 	}
@@ -72,7 +67,7 @@ func (r *Result) markdown(lead string, all []outcome, d digest, full, rows, note
 	}
 	every = append(every, r.Notes...)
 	for _, n := range slices.Concat(every[:notes-notes/2], every[len(every)-notes/2:]) {
-		fmt.Fprintf(&b, "- %s\n", r.quotes.markdown(n))
+		fmt.Fprintf(&b, "- %s\n", format.MarkdownText(n))
 	}
 	if full < len(all) || notes < len(every) {
 		fmt.Fprintf(&b, "- To fit its size limit, this summary leaves out the statistics of %s. "+
@@ -81,31 +76,10 @@ func (r *Result) markdown(lead string, all []outcome, d digest, full, rows, note
 	}
 	if full > 0 {
 		fmt.Fprintf(&b, "\n<details><summary>Statistics</summary>\n\n%s\n%s</details>\n",
-			r.table(fullTable, all[:full], r.quotes.markdown).Markdown(), r.legend())
+			r.table(fullTable, all[:full], format.MarkdownText).Markdown(), r.legend())
 	}
 	fmt.Fprintf(&b, "\nSeed %d, %v.\n", r.Seed, r.Took.Round(time.Second/10))
 	return b.String()
-}
-
-// quotes are what benchmarks have printed, as reasons and notes quote it. It may have secrets.
-type quotes map[string]bool
-
-// add includes the punctuation, so that a short text is not found among the gate's own words.
-func (q quotes) add(text string) { q[": "+text], q[" ("+text+")"] = true, true }
-
-// markdown is [format.MarkdownText], with everything from the first quote on in the HTML element samp. The GitHub
-// action leaves that element out of the text for a comment.
-func (q quotes) markdown(s string) string {
-	at := len(s)
-	for text := range q {
-		if i := strings.Index(s, text); i >= 0 {
-			at = min(at, i+strings.Index(text, " "))
-		}
-	}
-	if at == len(s) {
-		return format.MarkdownText(s)
-	}
-	return format.MarkdownText(s[:at]) + " <samp>" + format.MarkdownText(s[at:]) + "</samp>"
 }
 
 // legend says how to read the statistics, if there are any.

@@ -19,7 +19,6 @@ type candidate struct {
 	sides       [2]entry
 	concurrent  bool // it runs goroutines in parallel
 	runParallel bool // by testing.B.RunParallel
-	untraced    bool // it is not known whether it does
 	exposure    exposure
 	look        look
 	waits       waitLog
@@ -213,6 +212,8 @@ func (e *Experiment) place(c *candidate) {
 	report := func(v Verdict, reason string) {
 		e.unjudged = append(e.unjudged, Report{Benchmark: c.Benchmark, Verdict: v, Reason: reason})
 	}
+	e.log(c.String()+" in "+e.sides.Trees[B].Name, b.printed)
+	e.log(c.String()+" in "+base, a.printed)
 	switch {
 	case c.is(works, works):
 		e.Benchmarks = append(e.Benchmarks, c.Benchmark)

@@ -24,7 +24,7 @@ func (e *Experiment) runner(side Side, b Benchmark, layout uint64) runner {
 	return runner{
 		Binary: Binary{Path: e.sides.Binary(int(side), b.Package, layout), Dir: dir},
 		cpus:   e.cpus(b), procs: b.CPUs, timeout: cmp.Or(e.Timeout, patience), now: e.Now,
-		flags: e.sides.Args, env: tree.TestEnviron(dir), wrapper: tree.Wrapper(), quote: e.quotes.add,
+		flags: e.sides.Args, env: tree.TestEnviron(dir), wrapper: tree.Wrapper(),
 	}
 }
 
@@ -46,8 +46,10 @@ func (e *Experiment) blame(b *Subject, err error) error {
 		return err
 	}
 	side := e.sides.Trees[at.side].Name
-	if failure, ok := errors.AsType[*failedError](err); ok && e.KeepGoing {
-		b.Error = side + ": " + failure.why + e.remedy(at.side == A)
+	if failure, ok := errors.AsType[*failedError](err); ok {
+		if e.log(b.String()+" in "+side, failure.printed); e.KeepGoing {
+			b.Error = side + ": " + failure.why + e.remedy(at.side == A)
+		}
 	}
 	return fmt.Errorf("%s: %v: %w", side, b.Benchmark, at.error)
 }
@@ -138,6 +140,6 @@ func (e *Experiment) Config() *Config {
 
 		longSlice: e.measureLong, calibrateLong: e.calibrateLong, tolerance: e.AllocTolerance, accepted: e.Accept,
 		calibrate: func(ctx context.Context, b *Subject) error { return e.calibrate(ctx, b, 0) }, looked: e.looked,
-		relink: e.Layouts > 1 && e.sides.Trees[B].LayoutMatters(), amend: e.withDependence,
+		relink: e.Layouts > 1 && e.sides.Trees[B].LayoutMatters(), amend: e.amend,
 	}
 }

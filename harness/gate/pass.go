@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -52,11 +51,15 @@ func (p *pass) event(kind, name string) {
 			p.end(entry{name: p.open[len(p.open)-1].name, status: works, sample: sliceOf(p.out.Result)})
 		}
 	case "--- SKIP":
-		p.end(entry{name: name, status: skips, reason: p.out.SkipReason()})
+		x := entry{name: name, status: skips, printed: p.out.Printed()}
+		if x.printed != "" {
+			x.reason = "the log has the reason"
+		}
+		p.end(x)
 	case "--- FAIL":
 		inherited := slices.ContainsFunc(p.entries, func(x entry) bool { return x.status == fails && within(x.name, name) })
-		if !inherited || p.running || p.out.Messages() != "" {
-			p.end(entry{name: name, status: fails, reason: cmp.Or(p.out.Messages(), "it failed without a message")})
+		if !inherited || p.running || p.out.Logged {
+			p.end(failed("it failed", p.out.Printed()).entry(name, fails))
 		}
 	case "PASS", "FAIL":
 		p.open, p.running, p.ended = nil, false, true

@@ -7,11 +7,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"xidlab/harness/gate/internal/build"
 	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/format"
 )
 
 // A Target selects benchmarks.
@@ -54,14 +56,23 @@ type Options struct {
 	// goroutines in parallel, beyond what Targets asks for. If it is 1, such benchmarks are detected
 	// but not measured again. If it is 0, they are not detected either.
 	ContentionCPUs int
+	// LacksCPU says that the machine has one CPU, which the user has not chosen. A concurrent benchmark then cannot
+	// pass. If ContentionCPUs is 0, that holds for all benchmarks.
+	LacksCPU bool
 
 	Budget  time.Duration     // time limit from the call of Open, see [Experiment.Left]; 0: no limit
 	Timeout time.Duration     // a benchmark that runs this long counts as hung; 0: two minutes
 	Now     func() time.Time  // clock for Budget, Timeout and samples, safe for concurrent use; nil: time.Now
 	OnNote  func(text string) // if set, is called with each note as soon as the note is added
+	// OnOutput, if set, receives what Setup or a benchmark has printed before it failed or skipped itself. The text is
+	// unchanged, and each line follows a bar. It may have secrets, so no [Result], [State] or error has it.
+	OnOutput func(lines string)
 
 	Tags  string // build tags of both sides, as for go test -tags
 	Setup string // a shell command that runs in Dir on each side before it is built
+	// AfterSetup, if set, is called once Setup has completed the working tree. It may change the entries of Tests, and
+	// the Targets except for their Packages.
+	AfterSetup func(*Options) error
 
 	// Disturbed keeps the blocks that were affected by external load, instead of dropping them. See [Slice.TookTurns].
 	Disturbed bool
@@ -126,7 +137,7 @@ type Experiment struct {
 	packageFacts map[string]*packageFacts
 	unequalData  string // why the sides may have different data, or ""
 	injection    injection
-	quotes       quotes
+	logged       map[string]bool
 }
 
 // Open checks out the base, builds both sides for the first phase of measurement, and lists the
@@ -136,7 +147,7 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	e = &Experiment{Options: o, budget: &budget{total: o.Budget, began: o.Now(), now: o.Now}, quotes: quotes{}}
+	e = &Experiment{Options: o, budget: &budget{total: o.Budget, began: o.Now(), now: o.Now}, logged: map[string]bool{}}
 	defer func() {
 		if err != nil {
 			// What an interrupted run has left is as good as it was.
@@ -183,6 +194,14 @@ func (e *Experiment) note(text string) {
 		if e.OnNote != nil {
 			e.OnNote(text)
 		}
+	}
+}
+
+// log passes on what a program has printed, once. The bar keeps a CI system from reading a line as a command.
+func (e *Experiment) log(who, printed string) {
+	if printed != "" && e.OnOutput != nil && !e.logged[printed] {
+		e.logged[printed] = true
+		e.OnOutput(format.Line(who) + " printed:\n| " + strings.ReplaceAll(printed, "\n", "\n| ") + "\n")
 	}
 }
 

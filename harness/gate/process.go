@@ -24,19 +24,33 @@ type runner struct {
 	flags   []string // the user's test flags
 	env     []string // nil: that of this process
 	wrapper []string // the command that runs the binary, if any
-	quote   func(text string)
 }
 
 // A failedError is a failure of the code under test, as opposed to the gate or the machine.
 type failedError struct {
-	why  string
-	hung time.Duration // the timeout, if it was killed for that
+	why string
+	// printed is the benchmark's own text. It may have secrets, so it goes to [Options.OnOutput] and into no report.
+	printed string
+	hung    time.Duration // the timeout, if it was killed for that
 }
 
 func (e *failedError) Error() string { return e.why }
 
+// failed returns a failure whose reason points to the log, if the benchmark has printed something.
+func failed(why, printed string) *failedError {
+	if printed != "" {
+		why += ", and the log has its output"
+	}
+	return &failedError{why: why, printed: printed}
+}
+
+// entry returns the listing's entry for a benchmark that has ended in this way.
+func (e *failedError) entry(name string, s status) entry {
+	return entry{name: name, status: s, reason: e.why, printed: e.printed, hung: e.hung > 0}
+}
+
 func timedOut(what string, limit time.Duration) error {
-	return &failedError{fmt.Sprintf("%s did not end within %v; if it is only slow, raise -timeout", what, limit.Round(time.Second/10)), limit}
+	return &failedError{why: fmt.Sprintf("%s did not end within %v; if it is only slow, raise -timeout", what, limit.Round(time.Second/10)), hung: limit}
 }
 
 // A footprint is what one process used.
@@ -55,7 +69,6 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	procs := strconv.Itoa(r.procs)
-	out.Quote = r.quote
 	stdout, stderr, flush := out.Writers()
 	args = slices.Concat(r.wrapper, []string{r.Path, "-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args, r.flags)
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
@@ -93,7 +106,7 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 	case ctx.Err() != nil:
 		return used, context.Cause(ctx)
 	case err != nil && !errors.Is(err, exec.ErrWaitDelay): // a child of the benchmark may keep the pipes open
-		return used, &failedError{why: out.Cause(cmd.ProcessState.ExitCode(), err.Error())}
+		return used, failed("it ended with "+err.Error(), out.Cause(cmd.ProcessState.ExitCode()))
 	}
 	return used, nil
 }

@@ -19,7 +19,7 @@ var compilerError = regexp.MustCompile(`does not build: \S+\.go:\d+:\d+: `)
 // markRepaired decides whether the change repairs a benchmark that fails on the base alone. It does
 // not if the base's checkout may be incomplete: every later change would then pass unmeasured. In
 // that case it returns advice to append to the failure.
-func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure string) (advice string, err error) {
+func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure, printed string) (advice string, err error) {
 	if e.Base == "" || e.sides.Trees[A].Hint != "" {
 		return "", nil
 	}
@@ -31,7 +31,7 @@ func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure str
 	if f := e.facts(c.Package); f.identical && !f.mayRun && !slices.ContainsFunc(e.base.Changed, checkout.MayBeData) {
 		return "", nil // nothing can have repaired it
 	}
-	if file, err := e.lackedFile(ctx, c.Benchmark, failure); err != nil {
+	if file, err := e.lackedFile(ctx, c.Benchmark, failure+printed); err != nil {
 		return "", err
 	} else if file != "" {
 		return "; the base lacks " + file + ", which git ignores: create it with -setup", nil
@@ -86,15 +86,23 @@ func (e *Experiment) needsWorkingTree(ctx context.Context, b Benchmark) bool {
 	_, err := r.sample(ctx, b, iterations(1))
 	dir := e.sides.Trees[B].InRepository(e.sides.Pair(b.Package).Sides[B].Dir)
 	return err != nil && err != errNoTime && !slices.ContainsFunc(e.base.Changed, func(file string) bool {
-		return strings.HasPrefix(file, path.Join(dir, "testdata")+"/") || path.Ext(file) != ".go" && strings.Contains(err.Error(), path.Base(file))
+		return strings.HasPrefix(file, path.Join(dir, "testdata")+"/") || path.Ext(file) != ".go" && strings.Contains(printedBy(err), path.Base(file))
 	})
+}
+
+// printedBy returns the output of the benchmark whose failure is err.
+func printedBy(err error) string {
+	if failure, ok := errors.AsType[*failedError](err); ok {
+		return failure.printed
+	}
+	return ""
 }
 
 // markRepairs applies markRepaired to the failures of a listing.
 func (e *Experiment) markRepairs(ctx context.Context, g *group) error {
 	for _, c := range g.candidates {
 		if c.is(fails, works) {
-			advice, err := e.markRepaired(ctx, c, c.sides[A].reason)
+			advice, err := e.markRepaired(ctx, c, c.sides[A].reason, c.sides[A].printed)
 			if err != nil {
 				return err
 			}
@@ -105,12 +113,12 @@ func (e *Experiment) markRepairs(ctx context.Context, g *group) error {
 }
 
 // markLateRepair applies it to a base that failed in calibration, if the working tree does not.
-func (e *Experiment) markLateRepair(ctx context.Context, b *Subject, reserve time.Duration) error {
+func (e *Experiment) markLateRepair(ctx context.Context, b *Subject, printed string, reserve time.Duration) error {
 	c := e.candidate(b.Benchmark)
 	if _, err := ramp(e.sampler(ctx, b, B, reserve), e.Slice, mostIterations); err != nil || c.repaired {
 		return ctx.Err()
 	}
-	advice, err := e.markRepaired(ctx, c, b.Error)
+	advice, err := e.markRepaired(ctx, c, b.Error, printed)
 	if b.Error += advice; c.repaired {
 		e.New = append(e.New, b.Benchmark)
 	}

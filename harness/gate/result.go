@@ -29,7 +29,6 @@ type Result struct {
 	Long           time.Duration      `json:"long_ns,omitempty"`         // [Options.Long]
 	Repaired       []Benchmark        `json:"repaired,omitempty"`        // those of New that fail on the base
 	Unmeasured     []Benchmark        `json:"unmeasured,omitempty"`      // the verdict does not cover these; see [Options.Optional]
-	quotes         quotes
 }
 
 // ResultSchema is the version of [Result].

@@ -225,10 +225,10 @@ func TestRefusals(t *testing.T) {
 		}, false, "X: the benchmark is in the base"},
 		{"a benchmark that fails", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "sink = total", `b.Fatal("out of paper")`)
-		}, false, "out of paper"},
+		}, false, `it failed, and the log(?s:.*)\| .*: out of paper\n`},
 		{"a benchmark that panics", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "sink = total", `panic("out of paper")`)
-		}, false, "panic: out of paper"},
+		}, false, `exit status 2, and the log(?s:.*)\| panic: out of paper\n`},
 		{"a benchmark that is skipped now", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 		}, false, "Sum/size=1000: the benchmark is skipped at run time in the working tree, but not in the base"},
@@ -236,7 +236,7 @@ func TestRefusals(t *testing.T) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 			repotest.Commit(t, dir)
 			edit(t, tests(dir), `b.Skip("no paper"); total := 0`, "total := 0")
-		}, false, `Sum/size=1000: the benchmark is skipped at run time in the base .*\(no paper\)`},
+		}, false, `Sum/size=1000: the benchmark is skipped at run time in the base .*\(the log has the reason\)(?s:.*): no paper\n`},
 		{"nothing but what is skipped", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 			repotest.Commit(t, dir)
@@ -281,9 +281,10 @@ func TestRefusals(t *testing.T) {
 			dir := scratch(t)
 			o := options(dir)
 			c.change(t, dir, &o)
+			log := logOf(&o)
 			_, err := open(t, o)
 			var refused *EnvironmentError
-			if err == nil || !regexp.MustCompile(c.want).MatchString(err.Error()) || strings.Contains(err.Error(), "\n") || errors.As(err, &refused) != c.refused {
+			if err == nil || !regexp.MustCompile(c.want).MatchString(err.Error()+log.String()) || strings.Contains(err.Error(), "\n") || errors.As(err, &refused) != c.refused {
 				t.Errorf("got %v; want %s", err, c.want)
 			}
 			if left, _ := filepath.Glob(filepath.Join(dir, ".git/xbench-gate/*")); slices.ContainsFunc(left, func(s string) bool { return filepath.Base(s) != "lock" }) {
@@ -336,12 +337,14 @@ func BenchmarkParts(b *testing.B) {
 	testfile.Write(t, filepath.Join(dir, "skip_test.go"), "\n"+testfile.Read(t, filepath.Join(dir, "skip_test.go"))) // another line
 	o := options(dir)
 	o.Targets = append(o.Targets, o.Targets[0])
+	log := logOf(&o)
 	e := mustOpen(t, o)
+	matches(t, log.String(), `Paper in the working tree printed:\n.*: no paper\n`, `Parts/ink .*\n.*: no ink: it is dry\n`)
 	got := map[string]string{}
 	for _, s := range e.Skipped {
 		got[s.Benchmark.String()] = s.Reason
 	}
-	if want := map[string]string{"Paper": "no paper", "Mute": "", "Parts/ink": "no ink: it is dry"}; !maps.Equal(got, want) || len(e.Skipped) != 3 {
+	if want := map[string]string{"Paper": "the log has the reason", "Mute": "", "Parts/ink": "the log has the reason"}; !maps.Equal(got, want) || len(e.Skipped) != 3 {
 		t.Errorf("%q, want %q", got, want)
 	}
 	if len(e.Benchmarks) != 3 || e.Rule.Benchmarks != 3 {
@@ -352,7 +355,7 @@ func BenchmarkParts(b *testing.B) {
 	if err := errors.Join(r.WriteTable(&table), r.WriteJUnit(&junit)); err != nil {
 		t.Fatal(err)
 	}
-	if text := table.String(); !regexp.MustCompile(`Parts/ink \(skipped\): the benchmark is skipped at run time on both sides: no ink: it is dry`).MatchString(text) || !strings.Contains(junit.String(), `skipped="3"`) {
+	if text := table.String(); !regexp.MustCompile(`Parts/ink \(skipped\): the benchmark is skipped at run time on both sides: the log has the reason`).MatchString(text) || !strings.Contains(junit.String(), `skipped="3"`) {
 		t.Errorf("%s\n%s", text, junit.String())
 	}
 }

@@ -15,7 +15,11 @@ import (
 
 // prepareSides checks the base out, if there is one, and sets both sides up.
 func (e *Experiment) prepareSides(ctx context.Context) (err error) {
-	cfg := build.Config{Copied: e.Same, Tags: e.Tags, Setup: e.Setup, Tests: e.Tests, TestArgs: e.TestArgs, Note: e.note}
+	cfg := build.Config{Copied: e.Same, Tags: e.Tags, Setup: e.Setup, Tests: e.Tests, TestArgs: e.TestArgs, Note: e.note,
+		Log: e.log}
+	if e.AfterSetup != nil {
+		cfg.AfterSetup = func() error { return e.AfterSetup(&e.Options) }
+	}
 	for _, t := range e.Targets {
 		cfg.Patterns = append(cfg.Patterns, t.Packages...)
 	}

@@ -36,9 +36,8 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 		}
 		if b.Long.Length != e.Long {
 			b.Long = LongSamples{Length: e.Long}
-		} else if b.Long.Obstacle != "" { // an earlier run has put a benchmark's output into it
-			e.quotes.add(b.Long.Obstacle)
 		}
+		b.Long.Obstacle = ""
 		b.Identical, b.exposure, b.optional = nil, e.candidate(b.Benchmark).exposure, e.optional(b.Benchmark)
 	}
 	scarce := !e.affordable(2 * s.round())
@@ -106,7 +105,7 @@ func (e *Experiment) calibrate(ctx context.Context, b *Subject, reserve time.Dur
 		return err
 	}
 	if at, _ := errors.AsType[sideError](err); at.side == A {
-		return e.markLateRepair(ctx, b, reserve)
+		return e.markLateRepair(ctx, b, printedBy(at.error), reserve)
 	}
 	return nil
 }

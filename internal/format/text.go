@@ -23,8 +23,7 @@ func Wrap(text string, fits func(i int, line string) bool) (lines []string) {
 	return lines
 }
 
-// Abridge folds white space, and leaves out the words that end after the first n characters. It never cuts a word,
-// because a CI system masks a secret only if it is whole.
+// Abridge folds white space, and leaves out the words that end after the first n characters. It never cuts a word.
 func Abridge(text string, n int) string {
 	text = strings.Join(strings.Fields(text), " ")
 	if Width(text) <= n {

@@ -101,9 +101,17 @@ func TestGateErrorRow(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Usage || r.Verdict != gate.Error || r.Benchmarks[0].Verdict != gate.Pass {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, log)
 	}
-	for _, report := range []string{out, log, testfile.Read(t, "gate.xml"), testfile.Read(t, "gate.md")} {
-		contains(t, report, "no route")
+	contains(t, log, "\n| panic: no route\n")
+	for _, report := range []string{out, testfile.Read(t, "gate.xml"), testfile.Read(t, "gate.md")} {
+		if contains(t, report, "the log has its output"); strings.Contains(report, "no route") {
+			t.Errorf("a report has what the benchmark printed:\n%s", report)
+		}
 	}
+	code, out, log = command(t, gateArgs("-summary", "gate.md", "-setup", "echo no $XBENCH_SIDE route; false")...)
+	if summary := testfile.Read(t, "gate.md"); code != exit.Usage || strings.Count(out+log+summary, "no work route") != 1 {
+		t.Errorf("exit code %d\n%s%s%s", code, out, log, summary)
+	}
+	contains(t, log, "\n| no work route\n")
 }
 
 // TestGateRefusals: one line that says what is wrong, and the documented code.

@@ -64,9 +64,6 @@ func TestActionOutputs(t *testing.T) {
 			0, "PASS", `^### report\n$`, untouched, "### PASS\n### report\n"},
 		{"own summary with a pattern", with{"flags": "-summary=own"}, "echo '[a]' >own;",
 			0, "PASS", report, untouched, `\[a]\nreport\n`},
-		{"a benchmark's output", nil, `DURING='printf "a <samp>: \377 </samp> key</samp>; b\n" >>step'`, 0, "PASS",
-			`^\na \(the output is in the log\); b\nreport\n$`, "earlier\na <samp>: . </samp> key</samp>; b\nreport\n",
-			untouched},
 		{"help", with{"flags": "-h"}, "", 2, "ERROR", `nothing would be measured`, untouched, untouched},
 		{"summary in the log", with{"flags": "-summary=/dev/stdout"}, "", 0, "PASS", `^### PASS`, untouched, untouched},
 	} {

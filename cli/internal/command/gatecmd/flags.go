@@ -54,7 +54,7 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.pkg, "pkg", "", "compare the Go benchmarks of these packages, `PATTERN,...`")
 	fs.StringVar(&f.bench, "bench", "", "with -pkg: only benchmarks that match `REGEXP`, as in go test\n\t(default: all)")
-	fs.StringVar(&f.cpu, "cpu", "", "GOMAXPROCS of the benchmarks, and how many CPUs they are pinned to,\n\t`N,...` (default: 1, and 2 for a few workloads and for benchmarks\n\tthat use RunParallel or a WaitGroup)")
+	fs.StringVar(&f.cpu, "cpu", "", "GOMAXPROCS of the benchmarks, and how many CPUs they are pinned to,\n\t`N,...` (default: 1, and 2 for a few workloads and for benchmarks\n\tthat start goroutines)")
 	fs.BoolVar(&f.allowNew, "allow-new", false, "allow benchmarks that only the working tree has, or that it repairs")
 	fs.BoolVar(&f.allowRemoved, "allow-removed", false, "allow benchmarks that only the base has")
 	fs.StringVar(&f.skip, "skip", "", "leave out the benchmarks that match `REGEXP`, as go test -skip does")

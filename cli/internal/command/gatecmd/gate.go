@@ -27,7 +27,7 @@ import (
 const (
 	gateBudget, quickGateBudget = 5 * time.Minute, 25 * time.Second
 	gateSlice, quickGateSlice   = 30 * time.Millisecond, 20 * time.Millisecond
-	gateLayouts, quickLayouts   = 4, 2
+	gateLayouts                 = 4 // with fewer, over a twentieth of the slowdowns can pass
 
 	leastTimeout = 5 * time.Second
 
@@ -87,9 +87,8 @@ EXIT CODES
 func (f *gateFlags) options(ctx context.Context, inv *base.Invocation, fs *flag.FlagSet) (o *gate.Options, notes []string, err error) {
 	if f.quick {
 		for name, set := range map[string]func(){
-			"budget":  func() { f.budget = quickGateBudget },
-			"slice":   func() { f.slice = quickGateSlice },
-			"layouts": func() { f.layouts = quickLayouts },
+			"budget": func() { f.budget = quickGateBudget },
+			"slice":  func() { f.slice = quickGateSlice },
 		} {
 			if !flagset.IsSet(fs, name) {
 				set()
@@ -136,12 +135,19 @@ func (f *gateFlags) options(ctx context.Context, inv *base.Invocation, fs *flag.
 	}
 	top := inv.Topology()
 	order := top.Order()
-	if o.Targets, err = f.targets(inv, len(order)); err != nil {
+	o.Tests = map[string][]byte{}
+	choose := func(o *gate.Options) (err error) {
+		for _, d := range f.designs {
+			o.Tests[d.Dir] = d.Benchmarks()
+		}
+		o.Targets, err = f.targets(inv, len(order))
+		return err
+	}
+	if err := choose(o); err != nil {
 		return nil, nil, exit.UsageError(err)
 	}
-	o.Tests = map[string][]byte{}
-	for _, d := range f.designs {
-		o.Tests[d.Dir] = d.Benchmarks()
+	if len(f.with) > 0 && f.setup != "" { // only complete sources show which interface a design has
+		o.AfterSetup = func(o *gate.Options) error { return cmp.Or(f.verifyDesigns(ctx), choose(o)) }
 	}
 	if _, outside := ownModule(dir); outside == nil && f.pkg == "" && f.base != "" {
 		o.Same = gateSame
@@ -164,6 +170,7 @@ func (f *gateFlags) options(ctx context.Context, inv *base.Invocation, fs *flag.
 			o.ContentionCPUs = min(2, len(order))
 		}
 	}
+	o.LacksCPU = len(order) == 1 && f.cpu == "" && (f.pkg != "" || f.workload == "" && !f.brief())
 	if f.skip != "" {
 		if _, err := regexp.Compile(f.skip); err != nil {
 			return nil, nil, exit.UsageError(fmt.Errorf("-skip: %w", err))

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -37,7 +38,8 @@ func TestGateOptions(t *testing.T) {
 	for _, c := range []struct {
 		args       string
 		cpus, want int
-	}{{"", 8, 2}, {"", 1, 1}, {"-cpu 1", 8, 1}} {
+		lacks      bool
+	}{{"", 8, 2, false}, {"", 1, 1, true}, {"-cpu 1", 8, 1, false}, {"-cpu 1", 1, 1, false}} {
 		inv := commandtest.Invocation(nil, nil)
 		inv.Topology = func() (top pin.Topology) {
 			for i := range c.cpus {
@@ -48,6 +50,12 @@ func TestGateOptions(t *testing.T) {
 		_, o, _, err := parseGate(t, inv, "-base HEAD -pkg . -allow-removed -skip X -tags a,b -setup make "+c.args)
 		if err != nil || o.ContentionCPUs != c.want || !o.AllowRemoved || o.Skip != "X" || o.Tags != "a,b" || o.Setup != "make" || o.AllocTolerance != 0.01 || o.Timeout != 30*time.Second {
 			t.Errorf("%+v: %+v, %v", c, o, err)
+		}
+		// -quick never runs its workloads on two CPUs, and needs as many link orders for its error rates.
+		for args, want := range map[string]bool{"-pkg .": c.lacks, "": c.lacks, "-quick": false} {
+			if _, o, _, err := parseGate(t, inv, "-base HEAD "+args+" "+c.args); err != nil || o.LacksCPU != want || o.Layouts != 4 {
+				t.Errorf("%+v, %q: %+v, %v", c, args, o, err)
+			}
 		}
 	}
 }
@@ -194,5 +202,29 @@ func TestGateRemedy(t *testing.T) {
 		if _, o, _, err := parseGate(t, commandtest.Invocation(nil, nil), args); err != nil || o.Remedy != want {
 			t.Errorf("%s: %+v, %v", args, o, err)
 		}
+	}
+}
+
+// An engine with generated code shows its interface only after -setup.
+func TestSetupChangesNothingForADesign(t *testing.T) {
+	testsize.Compiles(t)
+	const args = "-base HEAD -quick -with xidlab/example/starter"
+	_, want, _, err := parseGate(t, commandtest.Invocation(nil, nil), args)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, got, _, err := parseGate(t, commandtest.Invocation(nil, nil), args+" -setup true")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := got.AfterSetup(got); err != nil || !reflect.DeepEqual(got.Targets, want.Targets) || !reflect.DeepEqual(got.Tests, want.Tests) {
+		t.Errorf("%v: the targets are %v, want %v; the tests are %s, want %s", err, got.Targets, want.Targets, got.Tests, want.Tests)
+	}
+	_, got, _, err = parseGate(t, commandtest.Invocation(nil, nil), "-base HEAD -with xidlab/internal/format -setup true")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := got.AfterSetup(got); err == nil || !strings.Contains(err.Error(), "has no New") {
+		t.Errorf("a package without a manager: %v", err)
 	}
 }

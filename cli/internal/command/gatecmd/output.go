@@ -101,9 +101,6 @@ func WithdrawReports(args []string, cause string) error {
 	junit, _ := flagValue(args, "junit")
 	err := errors.Join(removeJUnit(junit), removeSections(summary, earlierSummary))
 	cause = format.MarkdownText(format.Abridge(cause, 4000))
-	if setup, _ := flagValue(args, "setup"); setup != "" { // its output may have a secret, as a benchmark's may
-		cause = "<samp>" + cause + "</samp>"
-	}
 	// The log has the cause too, so a summary that cannot be written is no further error.
 	_ = appendSummary(summary, func(w io.Writer, _ int) error {
 		_, err := fmt.Fprintf(w, "%s\n\n%s\n\n", noVerdictHeading, cause)

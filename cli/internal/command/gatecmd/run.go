@@ -24,7 +24,7 @@ func gateError(err error) error {
 	switch {
 	case err == nil, errors.Is(err, context.Canceled):
 		return err
-	case errors.As(err, &refused):
+	case errors.As(err, &refused), errors.Is(err, build.ErrEnvironment):
 		return exit.EnvironmentError(err)
 	}
 	return exit.UsageError(err)
@@ -65,6 +65,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *base.Invocation, o gate.Optio
 			logged++
 		}
 	}
+	o.OnOutput = func(lines string) { show.Clear(); fmt.Fprint(inv.Log, lines) }
 	e, err := gate.Open(ctx, o)
 	if err != nil {
 		return failed(err)
@@ -188,6 +189,7 @@ func (f *gateFlags) testSelf(ctx context.Context, inv *base.Invocation, o gate.O
 	show := render.NewProgress(inv.Log)
 	show.Say("building")
 	o.OnNote = func(text string) { show.Clear(); inv.Note(format.Line(text)) }
+	o.OnOutput = func(lines string) { show.Clear(); fmt.Fprint(inv.Log, lines) }
 	e, err := gate.Open(ctx, o)
 	if err != nil {
 		show.Clear()

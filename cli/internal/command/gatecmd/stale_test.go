@@ -38,13 +38,3 @@ func TestGateLeavesNoStaleReports(t *testing.T) {
 	xbench("gate", "-junit", "gate.md")
 	commandtest.Contains(t, testfile.Read(t, "gate.md"), "### PASS") // of the same step, and no JUnit report
 }
-
-func TestOutputOfSetupIsMarked(t *testing.T) {
-	t.Chdir(t.TempDir())
-	for flag, want := range map[string]string{"-setup=make": "\n<samp>it failed</samp>\n", "-pkg=.": "\nit failed\n"} {
-		if err := gatecmd.WithdrawReports([]string{flag, "-summary=gate.md"}, "it failed"); err != nil {
-			t.Fatal(err)
-		}
-		commandtest.Contains(t, testfile.Read(t, "gate.md"), want)
-	}
-}

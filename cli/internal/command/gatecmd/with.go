@@ -17,6 +17,8 @@ import (
 	"xidlab/variants"
 )
 
+const workloadsPath = "xidlab/harness/gate/workloads"
+
 // findDesigns resolves -with, and returns the folder in which the gate runs.
 func (f *gateFlags) findDesigns(ctx context.Context, inv *base.Invocation) (dir string, err error) {
 	if f.pkg != "" {
@@ -32,7 +34,7 @@ func (f *gateFlags) findDesigns(ctx context.Context, inv *base.Invocation) (dir 
 	defer m.Close()
 	ready := f.setup == "" // otherwise the sources may be incomplete
 	if ready {
-		if err := m.Provides(ctx, "xidlab/harness/gate/workloads"); err != nil {
+		if err := m.Provides(ctx, workloadsPath); err != nil {
 			return "", err
 		}
 	}
@@ -52,6 +54,24 @@ func (f *gateFlags) findDesigns(ctx context.Context, inv *base.Invocation) (dir 
 	}
 	f.designs, err = inv.ChosenDesigns(designs, f.variant)
 	return m.Dir, err
+}
+
+// verifyDesigns does what findDesigns leaves out until -setup has run.
+func (f *gateFlags) verifyDesigns(ctx context.Context) error {
+	m, _, err := f.with.Open(ctx, f.tags)
+	if err != nil {
+		return err
+	}
+	defer m.Close()
+	if err := m.Provides(ctx, workloadsPath); err != nil {
+		return err
+	}
+	for i, d := range f.designs {
+		if err := m.Verify(ctx, &f.designs[i]); err != nil {
+			return fmt.Errorf("-with %s: %w", d.ImportPath, err)
+		}
+	}
+	return nil
 }
 
 // gated returns the variants to compare, and the packages that have their benchmarks.

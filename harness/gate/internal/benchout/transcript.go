@@ -4,12 +4,10 @@ package benchout
 
 import (
 	"bytes"
-	"cmp"
 	"io"
 	"regexp"
+	"slices"
 	"strings"
-
-	"xidlab/internal/format"
 )
 
 // A lineWriter passes each line to a function. It keeps only the end of a long line:
@@ -17,10 +15,11 @@ import (
 type lineWriter struct {
 	each    func(line string)
 	partial []byte
-	cut     bool // partial may start inside a word, which could be a secret
+	cut     bool     // partial lacks the start of its line
+	kept    []string // the last lines for the log
 }
 
-const longestLine = 64 << 10
+const longestLine, keptLines = 64 << 10, 40
 
 func (w *lineWriter) Write(p []byte) (int, error) {
 	for part := range bytes.Lines(p) {
@@ -36,42 +35,43 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 }
 
 func (w *lineWriter) flush() {
-	line := strings.TrimRight(string(w.partial), "\r\n")
-	if w.cut {
-		line = "…" + strings.TrimLeftFunc(line, func(r rune) bool { return r > ' ' })
-	}
-	w.each(line)
+	w.each(strings.TrimRight(string(w.partial), "\r\n"))
 	w.partial, w.cut = w.partial[:0], false
+}
+
+// keep saves the current line for the log. A CI system masks only a whole secret, so it never saves part of a line.
+func (w *lineWriter) keep(line string) {
+	if w.cut {
+		line = "(a line of over 64 KiB is left out)"
+	}
+	if strings.TrimSpace(line) != "" {
+		w.kept = append(w.kept[max(len(w.kept)+1-keptLines, 0):], line)
+	}
 }
 
 // A Transcript is the part of a test binary's output that the gate needs. Its size does
 // not depend on how much the benchmarks print.
 type Transcript struct {
 	// Event, if set, receives the lines that -test.v=test2json frames, such as
-	// "=== RUN" with a name. Afterwards Result and the messages are cleared.
+	// "=== RUN" with a name. Afterwards Result, Logged and the printed lines are cleared.
 	Event func(kind, name string)
-	Units Units             // if set, receives the Unit lines
-	Quote func(text string) // if set, receives each part of the benchmarks' own output that a method returns
+	Units Units // if set, receives the Unit lines
 
-	Result   Metrics  // the last one
-	reported bool     // the result is final
-	logged   []string // the last messages of b.Log, b.Fatal and b.Skip
-	inLog    bool     // an indented line continues the last message
-	printed  string   // the last other line
+	Result   Metrics // the last one
+	Logged   bool    // the current benchmark has called b.Log, b.Fatal or b.Skip with a message
+	reported bool    // the result is final
+	out      lineWriter
 
 	// Only stderr writes these, on another goroutine than stdout.
-	crash, lastError string
+	errors lineWriter
+	crash  string // the first line of the runtime's report
 }
 
-const (
-	frame          = "\x16" // precedes the lines of package testing under -test.v=test2json
-	keptMessages   = 3
-	longestMessage = 400
-)
+const frame = "\x16" // precedes the lines of package testing under -test.v=test2json
 
 var (
 	eventLine   = regexp.MustCompile(`^(=== RUN|=== NAME|--- FAIL|--- SKIP|--- BENCH|PASS|FAIL):? *(\S*)$`)
-	logLine     = regexp.MustCompile(`    ([^\s:]+\.go:\d+:(?: .*)?)$`)
+	logLine     = regexp.MustCompile(`    [^\s:]+\.go:\d+:( |$)`)
 	routineLine = regexp.MustCompile(`^(Benchmark\S*\s*($|--- )|goos: |goarch: |pkg: |cpu: |--- |PASS$|FAIL$)`)
 )
 
@@ -82,8 +82,8 @@ var unmark = strings.NewReplacer("\x0f", "", "\x0e", "", "\x1b\x0f", "\x0f", "\x
 // Writers returns the standard output and standard error for the process. The caller calls flush
 // after the process has ended, to parse last lines that lack a newline.
 func (t *Transcript) Writers() (stdout, stderr io.Writer, flush func()) {
-	out, log := &lineWriter{each: t.stdout}, &lineWriter{each: t.stderr}
-	return out, log, func() { out.flush(); log.flush() }
+	t.out.each, t.errors.each = t.stdout, t.stderr
+	return &t.out, &t.errors, func() { t.out.flush(); t.errors.flush() }
 }
 
 func (t *Transcript) stdout(line string) {
@@ -94,86 +94,41 @@ func (t *Transcript) stdout(line string) {
 	// The messages of a benchmark follow its result, and may quote another.
 	t.reported = t.reported || t.Event == nil && t.Result != nil && strings.HasPrefix(line, "--- BENCH: ")
 	if m := parseResult(line); m != nil && !t.reported {
-		t.Result, t.inLog = m, false
+		t.Result = m
 		return
 	}
-	if t.inLog && strings.HasPrefix(line, "        ") {
-		last := &t.logged[len(t.logged)-1]
-		*last = shorten(*last + line)
-		return
-	}
-	t.inLog = false
 	if i := strings.LastIndex(line, frame); i >= 0 && t.Event != nil {
 		if m := eventLine.FindStringSubmatch(line[i+1:]); m != nil {
 			t.Event(m[1], m[2])
-			t.Result, t.logged = nil, nil
+			t.Result, t.Logged, t.out.kept = nil, false, nil
 			return
 		}
 	}
-	if strings.Contains(line, ".go:") {
-		if m := logLine.FindStringSubmatch(line); m != nil {
-			t.logged = append(t.logged[max(len(t.logged)+1-keptMessages, 0):], shorten(m[1]))
-			t.inLog = true
-			return
-		}
-	}
-	if line != "" && !routineLine.MatchString(line) {
-		t.printed = line
+	t.Logged = t.Logged || strings.Contains(line, ".go:") && logLine.MatchString(line)
+	if !routineLine.MatchString(line) {
+		t.out.keep(line)
 	}
 }
 
 func (t *Transcript) stderr(line string) {
-	if strings.TrimSpace(line) == "" {
-		return
-	}
-	t.lastError = line
-	if line[0] == '\t' { // a stack frame, or a second panic during the first
+	t.errors.keep(line)
+	if strings.HasPrefix(line, "\t") { // a stack frame, or a second panic during the first
 		return
 	}
 	for _, start := range []string{"panic: ", "fatal error: ", "SIGSEGV: ", "SIGABRT: ", "SIGILL: ", "SIGBUS: ", "flag provided but not defined"} {
-		if i := strings.Index(line, start); i >= 0 {
-			t.crash = line[i:]
-			return
+		if strings.Contains(line, start) {
+			t.crash = t.errors.kept[len(t.errors.kept)-1]
 		}
 	}
 }
 
-func (t *Transcript) quoted(text string) string {
-	if text != "" && t.Quote != nil {
-		t.Quote(text)
-	}
-	return text
-}
+// Printed returns the last lines of the current benchmark's standard output, unchanged. Event may call it.
+func (t *Transcript) Printed() string { return strings.Join(t.out.kept, "\n") }
 
-// Messages returns what the current benchmark has logged last, or "".
-func (t *Transcript) Messages() string { return t.quoted(strings.Join(t.logged, "; ")) }
-
-// SkipReason is the last message without its file and line, which differ between sides.
-func (t *Transcript) SkipReason() string {
-	if len(t.logged) == 0 {
-		return ""
-	}
-	_, text, _ := strings.Cut(t.logged[len(t.logged)-1], ": ")
-	return t.quoted(text)
-}
-
-// Cause explains an exit with that code and status text.
-func (t *Transcript) Cause(code int, status string) string {
+// Cause returns the lines that explain an exit with that code, unchanged.
+func (t *Transcript) Cause(code int) string {
 	if t.crash != "" && code != 0 && code != 1 { // the runtime exits with 2, or by a signal
-		return t.quoted(shorten(t.crash))
+		return t.crash
 	}
-	for _, text := range []string{t.Messages(), shorten(cmp.Or(t.lastError, t.printed))} {
-		if text != "" {
-			status += ": " + t.quoted(text)
-		}
-	}
-	return status
-}
-
-// shorten cuts a text to the length of a message. It may be longer if a long word, such as JSON, would be lost.
-func shorten(text string) string {
-	if short := format.Abridge(text, longestMessage); format.Width(short) > longestMessage/2 {
-		return short
-	}
-	return format.Abridge(text, 10*longestMessage)
+	return strings.Join(slices.Concat(t.out.kept, t.errors.kept), "\n")
 }

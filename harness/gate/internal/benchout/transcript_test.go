@@ -13,12 +13,16 @@ import (
 func transcribe(t *testing.T, stdout, stderr string) *Transcript {
 	t.Helper()
 	out := &Transcript{}
-	for w, text := range map[*lineWriter]string{{each: out.stdout}: stdout, {each: out.stderr}: stderr} {
-		if _, err := io.Copy(w, iotest.OneByteReader(strings.NewReader(text))); err != nil || len(w.partial) > longestLine {
-			t.Fatalf("%v, %d bytes kept", err, len(w.partial))
+	o, e, flush := out.Writers()
+	for w, text := range map[io.Writer]string{o: stdout, e: stderr} {
+		if _, err := io.Copy(w, iotest.OneByteReader(strings.NewReader(text))); err != nil {
+			t.Fatal(err)
 		}
-		w.flush()
 	}
+	if kept := max(len(out.out.partial), len(out.errors.partial)); kept > longestLine {
+		t.Fatalf("%d bytes kept", kept)
+	}
+	flush()
 	return out
 }
 
@@ -38,33 +42,33 @@ func TestCrashCause(t *testing.T) {
 		code           int
 		want           string
 	}{
-		{"", "starting\n...panic: boom\n\tpanic: again\n\ngoroutine 1:\n", 2, "panic: boom"},
+		{"", "starting\n...panic: boom\n\tpanic: again\n\ngoroutine 1:\n", 2, "...panic: boom"},
 		{"", "recovered panic: old\nfatal error: concurrent map writes\n\ngoroutine 1:\n", 2, "fatal error: concurrent map writes"},
-		{"", "recovered panic: old\nno such table\n", 1, "exit: no such table"},
-		{"--- FAIL: BenchmarkX\n    x.go:1: \n        Error: not equal\nFAIL\n", "", 1, "exit: x.go:1: Error: not equal"},
-		{"goos: linux\ncannot listen\n", "", 1, "exit: cannot listen"},
-		{"goos: linux\nBenchmarkX \t", "", -1, "exit"},
+		{"", "recovered panic: old\nno such table\n", 1, "recovered panic: old\nno such table"},
+		{"--- FAIL: BenchmarkX\n    x.go:1: \n        Error: not equal\nFAIL\n", "", 1, "    x.go:1: \n        Error: not equal"},
+		{"goos: linux\ncannot listen\n", "", 1, "cannot listen"},
+		{"goos: linux\nBenchmarkX \t", "", -1, ""},
 	} {
-		if got := transcribe(t, c.stdout, c.stderr).Cause(c.code, "exit"); got != c.want {
+		if got := transcribe(t, c.stdout, c.stderr).Cause(c.code); got != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}
 }
 
 func TestMessagesOfGo127EqualThoseOfGo126(t *testing.T) {
-	for _, c := range []struct{ go126, go127, want string }{
-		{"    x.go:1: bad\n", "\x0f    x.go:1: bad\x0e\n", "x.go:1: bad"},
-		{"    x.go:1: \n        not equal\n", "\x0f    x.go:1: \n        not equal\x0e\n", "x.go:1: not equal"},
-		{"    x.go:1: \x1b[31mred\n", "    x.go:1: \x1b\x1b[31mred\n", "x.go:1: \x1b[31mred"},
-		{"    x.go:1: \x16\x1b\n", "\x0f    x.go:1: \x1b\x16\x1b\x1b\x0e\n", "x.go:1: \x16\x1b"},
+	for _, c := range []struct{ go126, go127 string }{
+		{"    x.go:1: bad\n", "\x0f    x.go:1: bad\x0e\n"},
+		{"    x.go:1: \n        not equal\n", "\x0f    x.go:1: \n        not equal\x0e\n"},
+		{"    x.go:1: \x1b[31mred\n", "    x.go:1: \x1b\x1b[31mred\n"},
+		{"    x.go:1: \x16\x1b\n", "\x0f    x.go:1: \x1b\x16\x1b\x1b\x0e\n"},
 	} {
 		for _, printed := range []string{c.go126, c.go127} {
 			out := Transcript{Event: func(kind, _ string) { t.Errorf("%q has the event %s", printed, kind) }}
 			for line := range strings.Lines(printed) {
 				out.stdout(strings.TrimSuffix(line, "\n"))
 			}
-			if got := out.Messages(); got != c.want {
-				t.Errorf("the message of %q is %q, want %q", printed, got, c.want)
+			if got := out.Printed() + "\n"; got != c.go126 || !out.Logged {
+				t.Errorf("the message of %q is %q, want %q", printed, got, c.go126)
 			}
 		}
 	}
@@ -80,39 +84,24 @@ func TestUnitLines(t *testing.T) {
 	}
 }
 
-// GitHub masks only a whole secret, so no limit may fall inside a word.
-func TestSecretsAreWholeOrAbsent(t *testing.T) {
-	const secret = "ZZZZZZZZ"
-	for _, limit := range []int{longestMessage, 10 * longestMessage, longestLine} {
-		for _, filler := range []string{"x ", "é"} {
-			for n := limit - 2*len(secret); n <= limit; n += 3 {
-				padding := string([]rune(strings.Repeat(filler, n))[:n])
-				if limit == longestLine {
-					padding = padding[:n]
-				}
-				for _, line := range []string{padding + secret, secret + " " + padding,
-					"    x.go:1: " + padding + secret} {
-					var out Transcript
-					stdout, _, _ := out.Writers()
-					if _, err := io.WriteString(stdout, line+"\n"); err != nil {
-						t.Fatal(err)
-					}
-					if got := out.Cause(1, "exit"); strings.Contains(strings.ReplaceAll(got, secret, ""), "Z") {
-						t.Fatalf("with %d characters of %q, the cause is %s", n, filler, got)
-					}
+// A CI system masks only a whole secret, which may have spaces. So no limit may fall inside a line.
+func TestLinesAreWholeOrAbsent(t *testing.T) {
+	for _, start := range []string{"", "panic: ", "    x.go:1: "} {
+		for n, whole := range map[int]bool{longestLine - 1: true, longestLine: false} {
+			line := start + strings.Repeat("Z ", longestLine)[:n-2*len(start)] + start
+			for _, out := range []*Transcript{transcribe(t, line+"\n", ""), transcribe(t, "", line+"\n")} {
+				if got := out.Cause(2); whole && got != line || !whole && strings.Contains(got, "Z") {
+					t.Errorf("a line of %d bytes after %q became one of %d", n, start, len(got))
 				}
 			}
 		}
 	}
 }
 
-func TestLengthOfMessages(t *testing.T) {
-	words, json := strings.Repeat("word ", longestMessage), "error: "+strings.Repeat("{}", longestMessage)
-	if short := shorten(words); len(short) > longestMessage+len("…") || shorten(json) != json {
-		t.Errorf("the messages are\n%s\n%s", short, shorten(json))
-	}
-	got := transcribe(t, strings.Repeat("x", 2*longestLine)+"\nno table\n", "").Cause(1, "exit")
-	if got != "exit: no table" {
-		t.Errorf("after a long line, the cause is %q", got)
+func TestOnlyTheLastLinesAreKept(t *testing.T) {
+	chatter := strings.Repeat("x\n", 3*keptLines)
+	got := transcribe(t, strings.Repeat("x", 2*longestLine)+"\n"+chatter+"no table\n", chatter).Cause(1)
+	if lines := strings.Split(got, "\n"); len(lines) != 2*keptLines || lines[keptLines-1] != "no table" {
+		t.Errorf("the cause is %q", got)
 	}
 }

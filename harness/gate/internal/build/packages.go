@@ -142,10 +142,10 @@ func (t *Tree) patternRoot(pattern string) string {
 	return host.AbsoluteIn(t.dir, pattern)
 }
 
-// nestedModules returns the modules with benchmarks that lie below a pattern such as
+// nestedModules returns the benchmark functions of the modules that lie below a pattern such as
 // ./... and are not among those reached.
-func (t *Tree) nestedModules(pattern string, reached []string) (nested []string) {
-	root := t.patternRoot(pattern)
+func (t *Tree) nestedModules(pattern string, reached []string) map[string][]string {
+	root, nested := t.patternRoot(pattern), map[string][]string{}
 	if root == "" || !strings.HasSuffix(pattern, "/...") {
 		return nil
 	}
@@ -159,11 +159,11 @@ func (t *Tree) nestedModules(pattern string, reached []string) (nested []string)
 		case isTestFile(name):
 			module := filepath.Dir(host.FindUp("go.mod", filepath.Dir(file), root))
 			at, err := filepath.Rel(t.dir, module)
-			if err != nil || slices.Contains(reached, module) || slices.Contains(nested, at) || at == "." {
+			if err != nil || slices.Contains(reached, module) || at == "." {
 				break
 			}
 			if names, _ := benchsource.Declared(file); len(names) > 0 {
-				nested = append(nested, at)
+				nested[at] = append(nested[at], names...)
 			}
 		}
 		return nil

@@ -35,6 +35,11 @@ func (s *Sides) setUpWorkingTree(ctx context.Context) error {
 		}
 		b.flags = b.flags.WithTags(s.Tags)
 	}
+	if s.AfterSetup != nil {
+		if err := s.AfterSetup(); err != nil {
+			return err
+		}
+	}
 	fromEnvironment, ignored := b.flags.TestArgs()
 	if s.Args = slices.Concat(fromEnvironment, s.TestArgs); len(ignored) > 0 {
 		s.Note("the gate ignores " + gotool.Flags(ignored).String() + " in GOFLAGS: use its own -bench, -skip, -cpu, -slice and -long")
@@ -185,16 +190,15 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 	if err == nil { // a self-test needs no repository
 		top = repo.Top
 	}
-	var out, log bytes.Buffer
+	var out bytes.Buffer
 	var cmd *exec.Cmd
 	installed := tools(t.usersGoBin())
 	sharesGoBin := s.sharesGoBin || t.namesUsersGoBin(ctx, s.Setup, repo)
 	// A failed command runs again if it has missed the user's GOBIN or git-ignored files.
 	for try := range setupTries {
 		out.Reset()
-		log.Reset()
 		cmd = exec.CommandContext(ctx, "sh", "-c", s.Setup)
-		cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = t.dir, &out, &log, host.PipeDelay
+		cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = t.dir, &out, &out, host.PipeDelay
 		env := os.Environ()
 		if t.checkout != nil {
 			env = t.checkout.SetupEnviron()
@@ -208,7 +212,7 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 		if _, failed := errors.AsType[*exec.ExitError](err); !failed || ctx.Err() != nil || try == setupTries-1 {
 			break
 		}
-		said := log.String() + "\n" + out.String()
+		said := out.String()
 		if !sharesGoBin && (strings.Contains(said, t.goBin()) || strings.Contains(said, t.usersGoBin())) {
 			sharesGoBin, s.sharesGoBin = true, true
 			continue
@@ -230,8 +234,10 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 	case err != nil && cmd.Process == nil:
 		return &host.Error{Err: fmt.Errorf("cannot run -setup in %s: %w", t.Name, err)}
 	case err != nil && !errors.Is(err, exec.ErrWaitDelay):
-		why := cmp.Or(gotool.FailureLine(log.String()), gotool.FailureLine(out.String()), "it printed no reason")
-		if t.checkout != nil && strings.Contains(why, t.top) {
+		why := "the log has its output"
+		if s.Log("-setup in "+t.Name, strings.TrimRight(out.String(), "\n")); out.Len() == 0 {
+			why = "it printed no reason"
+		} else if t.checkout != nil && strings.Contains(gotool.FailureLine(out.String()), t.top) {
 			why += "; the base lacks git-ignored files, which $XBENCH_WORKTREE has"
 		}
 		return fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, why)

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -29,10 +30,13 @@ type Config struct {
 	Scratch  string         // an empty folder
 	Patterns []string
 	Tags     string
-	Setup    string            // a shell command that runs on each side first
-	Tests    map[string][]byte // by folder: a file that replaces the package's test files
-	TestArgs []string          // further arguments of the test binaries
-	Note     func(text string) // receives each limitation of the comparison
+	Setup    string                    // a shell command that runs on each side first
+	Tests    map[string][]byte         // by folder: a file that replaces the package's test files
+	TestArgs []string                  // further arguments of the test binaries
+	Note     func(text string)         // receives each limitation of the comparison
+	Log      func(who, printed string) // receives the output of a failed Setup
+
+	AfterSetup func() error // if set, it may change the entries of Tests
 }
 
 // Sides holds both trees and their packages.
@@ -41,6 +45,8 @@ type Sides struct {
 	Trees [2]*Tree
 	Pairs []Pair
 	Args  []string // the test flags of GOFLAGS, and TestArgs
+	// Unreached has the benchmark functions of each changed module below the patterns, by its folder: ./driver.
+	Unreached map[string][]string
 
 	built map[string]bool // by path of the binary
 
@@ -60,7 +66,7 @@ type Pair struct {
 
 // Prepare sets both sides up and pairs their packages. It builds nothing yet.
 func Prepare(ctx context.Context, cfg Config) (*Sides, error) {
-	s := &Sides{Config: cfg, built: map[string]bool{}}
+	s := &Sides{Config: cfg, built: map[string]bool{}, Unreached: map[string][]string{}}
 	work := &Tree{Name: "the working tree", dir: cfg.Dir, scratch: filepath.Join(cfg.Scratch, sideNames[Work])}
 	s.Trees, work.usersEnviron = [2]*Tree{work, work}, os.Environ
 	if c := cfg.Checkout; c != nil {
@@ -125,8 +131,14 @@ func (s *Sides) findPackages(ctx context.Context) error {
 			}
 			s.Note(pattern + " matches no package")
 		}
-		if nested := s.Trees[Work].nestedModules(pattern, work.modules); len(nested) > 0 {
-			s.Note(fmt.Sprintf("%s does not match the benchmarks of nested modules; run the gate in %s too", pattern, strings.Join(nested, ", ")))
+		nested := s.Trees[Work].nestedModules(pattern, work.modules)
+		if len(nested) > 0 {
+			s.Note(fmt.Sprintf("%s does not match the benchmarks of nested modules; run the gate in %s too", pattern, strings.Join(slices.Sorted(maps.Keys(nested)), ", ")))
+		}
+		for dir, functions := range nested {
+			if s.changes(filepath.Join(s.Dir, dir)) {
+				s.Unreached["./"+filepath.ToSlash(dir)] = functions
+			}
 		}
 	}
 	s.pairPackages(base.packages, work.packages)
@@ -138,6 +150,14 @@ func (s *Sides) findPackages(ctx context.Context) error {
 	}
 	s.noteCopiedChanges()
 	return nil
+}
+
+// changes reports whether a file other than Markdown has changed in the folder, or the submodule that holds it.
+func (s *Sides) changes(dir string) bool {
+	dir = s.Trees[Work].InRepository(dir) + "/"
+	return s.Checkout != nil && slices.ContainsFunc(s.Checkout.Changed, func(file string) bool {
+		return strings.HasPrefix(file, dir) && path.Ext(file) != ".md" || strings.HasPrefix(dir, file+"/")
+	})
 }
 
 // noteCopiedChanges names the linked packages whose changes are hidden by Config.Copied.

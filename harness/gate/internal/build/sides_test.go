@@ -50,7 +50,8 @@ func options(t *testing.T, dir string) Config {
 			t.Error(err)
 		}
 	})
-	return Config{Dir: dir, Checkout: base, Scratch: base.Scratch, Patterns: []string{"./..."}}
+	return Config{Dir: dir, Checkout: base, Scratch: base.Scratch, Patterns: []string{"./..."},
+		Log: func(who, printed string) { t.Log(who, printed) }}
 }
 
 func pairSides(t *testing.T, cfg Config, patterns ...string) (e *prepared, err error) {
@@ -295,8 +296,13 @@ func TestSetupCommand(t *testing.T) {
 	_, dir := repotest.Files{"repo/go.mod": goModOf("m"), "repo/p/p_test.go": "package p\n"}.Committed(t)
 	o := options(t, filepath.Join(dir, "p"))
 	o.Setup = `[ $XBENCH_SIDE = work ] || { echo generating >&2; echo no schema >&2; echo done; exit 3; }`
+	var log string
+	o.Log = func(_, printed string) { log += printed }
 	_, err := pairSides(t, o)
-	repotest.WantErrorLine(t, err, `^-setup failed in the base \w+ \(exit status 3\): no schema$`)
+	repotest.WantErrorLine(t, err, `^-setup failed in the base \w+ \(exit status 3\): the log has its output$`)
+	if log != "generating\nno schema\ndone" {
+		t.Errorf("the log has %q", log)
+	}
 
 	o.Checkout, o.Setup = nil, `echo "$XBENCH_SIDE $XBENCH_WORKTREE" >>log`
 	mustPairSides(t, o)

@@ -25,7 +25,7 @@ type Base struct {
 	Work    string   // the top of the working tree, as the go command spells it
 	Dir     string   // the clone's counterpart of the folder in which the gate runs
 	Scratch string   // an empty folder outside both trees, which Remove removes too
-	Changed []string // the tracked files in which the working tree differs
+	Changed []string // the tracked files in which the working tree differs, and its untracked Go files
 	GoMods  []string // the clone's go.mod files
 	Omitted []string // notes on submodules that could not be checked out
 	Notes   []string // other ways in which the clone is unlike the working tree
@@ -61,6 +61,11 @@ func (r *Repo) CheckOut(ctx context.Context, dir, commit string, same []string) 
 	}
 	if err == nil {
 		c.Changed, err = r.files(ctx, "diff", "-z", "--name-only", "--no-renames", commit, "--")
+	}
+	if err == nil {
+		var added []string
+		added, err = r.files(ctx, "ls-files", "-z", "--others", "--exclude-standard", "*.go")
+		c.Changed = append(c.Changed, added...)
 	}
 	if err != nil {
 		return nil, &host.Error{Err: fmt.Errorf("cannot check the base out: %w", err)}
