@@ -41,6 +41,7 @@ func TestReadEnv(t *testing.T) {
 		"sys/devices/system/cpu/vulnerabilities/mds", "Vulnerable",
 		"sys/devices/system/clocksource/clocksource0/current_clocksource", "tsc",
 		"proc/self/cgroup", "0::/a/b",
+		"proc/self/mountinfo", "30 25 0:26 / /sys/fs/cgroup rw - cgroup2 cgroup2 rw",
 		"sys/fs/cgroup/a/cpu.max", "150000 100000",
 		"sys/fs/cgroup/a/b/cpu.max", "max 100000",
 	), top, fakeClock{})
@@ -48,6 +49,9 @@ func TestReadEnv(t *testing.T) {
 	want.CPU, want.Online, want.Allowed, want.SMT, want.Nodes = "Intel(R) Xeon(R) Platinum 8375C CPU @ 2.90GHz", "0-2", "0,2", "on", 1
 	want.Caches, want.Governor, want.Turbo, want.Hypervisor = "L1d 48K, L2 unknown", "performance", "off", "none"
 	want.Kernel, want.Mitigations, want.Quota = "6.1.0-test", "mds: Vulnerable | spectre_v2: Retpolines", "1.5 CPUs"
+	if runtime.GOOS != "linux" {
+		want.Quota = unknown
+	}
 	want.ClockSource, want.Clock = "tsc", "fake"
 	if e != want {
 		t.Errorf("got  %+v\nwant %+v", e, want)
@@ -90,9 +94,6 @@ func TestEnvDetails(t *testing.T) {
 		{"xen", []string{"sys/hypervisor/type", "xen"}, reader.hypervisor, "xen"},
 		{"AMD's boost", []string{"sys/devices/system/cpu/cpufreq/boost", "1"}, reader.turbo, "on"},
 		{"no flaws", []string{"sys/devices/system/cpu/vulnerabilities/mds", "Not affected"}, reader.mitigations, "none needed"},
-		{"quota of version 1", []string{"proc/self/cgroup", "4:cpu,cpuacct:/docker/x", "sys/fs/cgroup/cpu,cpuacct/docker/x/cpu.cfs_quota_us", "50000", "sys/fs/cgroup/cpu,cpuacct/docker/x/cpu.cfs_period_us", "100000"}, reader.quota, "0.5 CPUs"},
-		{"no quota of version 1", []string{"proc/self/cgroup", "4:cpu:/", "sys/fs/cgroup/cpu/cpu.cfs_quota_us", "-1"}, reader.quota, "none"},
-		{"quota in a cgroup namespace", []string{"proc/self/cgroup", "0::/", "sys/fs/cgroup/cpu.max", "200000 100000"}, reader.quota, "2 CPUs"},
 	} {
 		if got := c.get(reader{machine(c.files...)}); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)

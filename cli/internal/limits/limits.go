@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"runtime"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 
@@ -23,9 +22,7 @@ type Limits struct {
 // Read returns the limits of this process.
 func Read() Limits {
 	l := Limits{FastCPUs: fastCPUs()}
-	if runtime.GOOS == "linux" {
-		l.CPUs, _ = cgroup.Quota(os.DirFS("/"))
-	}
+	l.CPUs, _ = cgroup.Quota(os.DirFS("/"))
 	if bytes, err := memlimit.FromCgroup(); err == nil { // an error means no limit, or no cgroups
 		l.Memory = int64(min(bytes, math.MaxInt64))
 	}
