@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"os/exec"
+	"runtime"
 	"slices"
 	"strconv"
 	"time"
@@ -77,6 +78,8 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 	cmd.Env = append(cmd.Environ(), "GOMAXPROCS="+procs)
 	cmd.WaitDelay = time.Second
 	host.Detach(cmd)
+	runtime.LockOSThread() // on Linux, the process ends with the thread that has started it
+	defer runtime.UnlockOSThread()
 	before, began := readCounters(r.cpus), r.now()
 	if err := start(cmd, r.cpus); err != nil {
 		return used, err

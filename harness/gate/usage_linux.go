@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
 	"os/exec"
 	"runtime"
@@ -14,6 +15,8 @@ import (
 // start starts the process on the CPUs, or anywhere if there are none. It inherits
 // the mask of the thread that makes it.
 func start(cmd *exec.Cmd, cpus []int) error {
+	cmd.SysProcAttr = cmp.Or(cmd.SysProcAttr, new(unix.SysProcAttr))
+	cmd.SysProcAttr.Pdeathsig = unix.SIGKILL // a hung benchmark must not outlive a killed gate
 	if len(cpus) == 0 {
 		return cmd.Start()
 	}

@@ -1,4 +1,4 @@
-// Package lifecycle closes managers.
+// Package lifecycle closes managers, and ends the processes that run them.
 package lifecycle
 
 import (

@@ -93,7 +93,7 @@ internal/scaling           : harness/evidence internal/format internal/parameter
 internal/rank              : harness/pin harness/result harness/stats internal/format
 internal/verdict           : harness/result harness/stats internal/format internal/oltp internal/oltp/cpuwork internal/rank internal/parameter
 internal/scorecard         : harness/result harness/summary internal/format internal/oltp internal/parameter internal/rank internal/verdict
-sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
+sim/simulator              : internal/lifecycle internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
 internal/parameter         : internal/format

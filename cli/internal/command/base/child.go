@@ -14,6 +14,7 @@ import (
 
 	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/lifecycle"
 )
 
 // parentVariable marks an xbench that another one built and started. Its value is the
@@ -91,6 +92,7 @@ func (inv *Invocation) runChild(ctx context.Context, exe string, designs []build
 
 // AsChild is the child's side of runChild. It returns the exit code of run.
 func AsChild(run func() int) (int, error) {
+	lifecycle.EndWithParent()
 	// After ^C the parent's SIGTERM follows, which must not count as a second ^C.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGTERM)
 	file, err := os.Create(os.Args[0] + crashSuffix)

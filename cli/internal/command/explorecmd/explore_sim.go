@@ -25,6 +25,7 @@ import (
 	"xidlab/harness/explore"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
 )
 
@@ -397,6 +398,7 @@ func ServeIfWorker(inv *base.Invocation) {
 		return
 	}
 	signal.Ignore(os.Interrupt) // the parent handles it
+	lifecycle.EndWithParent()
 	w := search.Worker{Variants: inv.Variants, Stress: worker{inv}.stressMutant}
 	fmt.Fprintln(inv.Log, "xbench:", w.Serve(os.Stdin, inv.Out))
 	os.Exit(exit.Environment)
