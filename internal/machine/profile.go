@@ -44,6 +44,8 @@ type Validity struct {
 	Cores int `json:"cores"`
 	// BusyLocks applies where goroutines wait for locks that are taken millions of times a second.
 	BusyLocks int `json:"busy_locks"`
+	// HandOvers applies where goroutines wait to be woken as a group. Only a prediction has it.
+	HandOvers int `json:"hand_overs,omitempty"`
 }
 
 // A Level is a group of cores, such as a socket.

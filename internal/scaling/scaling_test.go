@@ -109,3 +109,33 @@ func TestConditionsNameTheIdleTransactions(t *testing.T) {
 		}
 	}
 }
+
+func TestOldFiguresOfProcarrayAreWithdrawn(t *testing.T) {
+	const curves = "procarray 1=1 16=9 32=9 64=9; rwmutex 1=1 64=9"
+	for _, c := range []struct {
+		name                 string
+		handOvers, busyLocks int
+		waiting              float64
+		last                 int
+	}{
+		{"release 0.8.0", 0, 1, 0.4, 16}, {"without waits", 0, 1, 0.01, 64}, {"a calibrated profile", 0, 32, 0.4, 32},
+		{"a file that has checked hand-overs", 16, 1, 0.4, 64},
+	} {
+		f := predicted("a: " + curves + " | b: " + curves)
+		for _, m := range Machines(f.Prediction, "w") {
+			m.Machine.Validated.HandOvers, m.Machine.Validated.BusyLocks = c.handOvers, c.busyLocks
+			for _, curve := range m.Curves {
+				for i := range curve.Points {
+					curve.Points[i].Line = &evidence.HotLine{Waiting: c.waiting}
+				}
+			}
+		}
+		machines := Machines(Validated(f).Prediction, "w")
+		for _, m := range machines {
+			if len(machines) != 2 || m.Curves[0].Last().Cores != c.last || m.Curves[1].Last().Cores != 64 ||
+				(len(m.Withheld) == 1) != (c.last < 64) {
+				t.Errorf("%s, machine %s: %+v, %+v", c.name, m.Machine.Name, m.Curves, m.Withheld)
+			}
+		}
+	}
+}

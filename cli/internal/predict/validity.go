@@ -28,6 +28,7 @@ func Validity(p machine.Profile) machine.Validity {
 	return machine.Validity{
 		Cores:     min(cmp.Or(p.Validated.Cores, min(publishedCores, p.Levels[0].Cores)), p.Cores()),
 		BusyLocks: cmp.Or(p.Validated.BusyLocks, 1),
+		HandOvers: max(p.Validated.BusyLocks, mostHandOvers),
 	}
 }
 
@@ -58,7 +59,7 @@ func withheld(v machine.Validity, j job.Job, seeds []job.Outcome) string {
 		return "no measurement validates the model for such a machine above " + format.Plural(v.Cores, "core")
 	case cores > v.BusyLocks && slices.ContainsFunc(seeds, hasBusyLocks):
 		return fmt.Sprintf("goroutines wait, and take write locks or yield over %s million times a second, where the model failed its validation", evidence.Millions(busyFrom))
-	case cores > max(v.BusyLocks, mostHandOvers) && slices.ContainsFunc(seeds, waitsForHandOvers):
+	case cores > v.HandOvers && slices.ContainsFunc(seeds, waitsForHandOvers):
 		return "goroutines wait to be woken as a group, which measures Go's scheduler and is not validated"
 	case padding == "false" && j.Machine.Levels[0].Transfer < leastTransfer && slices.ContainsFunc(seeds, contended):
 		return "on this machine the model understates the measured gain of padding; try -machine graviton2"
