@@ -21,7 +21,7 @@ outputs:
     description: PASS, FAIL, INCONCLUSIVE or ERROR. It is also set if the step fails.
     value: ${{ steps.gate.outputs.verdict }}
   summary:
-    description: The path of a Markdown file with this run's summary or error, but no output of a benchmark. The file lasts until the job ends.
+    description: The path of a Markdown file with this run's summary or error. The file lasts until the job ends.
     value: ${{ steps.gate.outputs.summary }}
 runs:
   using: composite

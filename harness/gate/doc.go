@@ -114,7 +114,7 @@
 //   - Packages are built with -trimpath unless they ask for source paths, and go vet does not run.
 //   - A benchmark's name must not depend on its folder or on chance. Benchmarks are listed with testing.Verbose set.
 //   - A sub-benchmark that exists only because of a git-ignored file counts as new, unless it is named after the file.
-//   - Goroutines that start before the benchmark function are not detected, so give -cpu 1,2 for them.
+//   - A goroutine that starts before the benchmark function is detected only if that waits for it. Else give -cpu 1,2.
 //   - A benchmark counts as hung after a tenth of the budget, and at least 5 s. TestMain gets three times that.
 //
 // On the base, a variable that names a path in the repository leads into the base's clone. If -setup fails because of
