@@ -65,7 +65,7 @@ type Comparison struct {
 	Warnings   []string `json:"warnings,omitempty"`
 
 	GoTest   bool     `json:"go_test,omitempty"`  // made by [Outputs]
-	Problems []string `json:"problems,omitempty"` // failures and damage in the output of go test
+	Problems []string `json:"problems,omitempty"` // failures, violations and damage that a file shows
 }
 
 // A Line compares one benchmark case on the two sides.

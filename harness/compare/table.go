@@ -129,9 +129,6 @@ func writeOutputs(w io.Writer, c *Comparison) error {
 		b.WriteString(t.String())
 	}
 	writeTotals(&b, c, whys)
-	for _, problem := range c.Problems {
-		fmt.Fprintf(&b, "Problem in %s\n", format.Line(problem))
-	}
 	b.WriteString(format.Paragraph("", 0, fmt.Sprintf("A, B: %s. n: the smaller of the two sample counts. The intervals of B/A hold jointly with %s confidence (each alone with %s), if the samples are independent.",
 		medians, stats.Percent(c.Confidence), stats.Percent(c.Each))))
 	for _, warning := range c.Warnings {
@@ -187,6 +184,9 @@ func writeTotals(b *strings.Builder, c *Comparison, whys footnotes) {
 		fmt.Fprintf(b, "%d undecided: %s\n", cases[why], format.Line(why))
 	}
 	fmt.Fprintf(b, "\nB against A: %d slower, %d faster, %d the same within %.6g %%, %d undecided.\n", c.Count(Slower), c.Count(Faster), c.Count(Same), 100*c.Margin, c.Count(Undecided))
+	for _, problem := range c.Problems {
+		fmt.Fprintf(b, "Problem in %s\n", format.Line(problem))
+	}
 }
 
 func (s Side) title() string {

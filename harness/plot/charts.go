@@ -57,7 +57,7 @@ func (d *drawing) labelModels(c *Chart) {
 	for _, sentence := range d.run.Designs.Notes(shown) {
 		c.caveat(sentence)
 	}
-	noteFailed(c, verdict.Only(shown, func(v string) bool { return slices.Contains(verdict.Failed(d.run), v) }))
+	noteFailed(c, verdict.Only(shown, func(v string) bool { return slices.Contains(d.run.Failed(), v) }))
 }
 
 func noteFailed(c *Chart, variants []string) {

@@ -17,7 +17,7 @@ const (
 // scaling draws the store's throughput against its workers, with a panel for each workload. Like the scorecard, it
 // leaves out the variants that violated the contract.
 func (d *drawing) scaling() []*Chart {
-	store := newDrawing(verdict.StoreCurve(d.run.Without(verdict.Failed(d.run))))
+	store := newDrawing(verdict.StoreCurve(d.run.Without(d.run.Failed())))
 	store.looks = d.looks
 	rows := store.rows()
 	if len(most(rows)) == len(rows) { // one count makes no curve

@@ -23,7 +23,7 @@ func TestMainPlotPrintsTheVerdict(t *testing.T) {
 			for _, l := range firstLines(c.panels) {
 				chosen := slices.Contains(v.Choice.Chosen, l.name) && v.Choice.Outcome != verdict.AllTie
 				coloured := chosen && (v.Choice.Outcome != verdict.FewSamples || l.name == v.Choice.Chosen[0])
-				if l.grey == (coloured || v.Line(l.name).Users) || slices.Contains(verdict.Failed(r), l.name) ||
+				if l.grey == (coloured || v.Line(l.name).Users) || slices.Contains(r.Failed(), l.name) ||
 					l.points[0].y != v.Line(l.name).Speedup.Median {
 					t.Errorf("seed %d: %s has the bar %v, grey: %v; the choice is %v", seed, l.name, l.points,
 						l.grey, v.Choice)

@@ -168,6 +168,26 @@ func (r *Run) StoreRun() *Run {
 	return &store
 }
 
+// Failed returns the variants that violated the contract, in r or according to another file. Their figures count
+// nowhere.
+func (r *Run) Failed() []string {
+	failed := slices.Clone(r.About().Excluded)
+	for _, c := range r.Checks {
+		if c.Violation != "" {
+			failed = append(failed, c.Variant)
+		}
+	}
+	for _, e := range r.Endurance {
+		if e.Violation != "" {
+			failed = append(failed, e.Variant)
+		}
+	}
+	for _, f := range r.Failures {
+		failed = append(failed, f.Variant)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(failed)))
+}
+
 // Without returns r less the rows, endurance runs and failures of some variants.
 func (r *Run) Without(variants []string) *Run {
 	if len(variants) == 0 {

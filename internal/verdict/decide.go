@@ -79,15 +79,6 @@ func Variants(r *result.Run) (names []string) {
 	return names
 }
 
-// Failed returns the variants that violated the contract, in r or according to another file.
-func Failed(r *result.Run) []string {
-	failed := slices.Clone(r.About().Excluded)
-	for _, v := range Violations(r) {
-		failed = append(failed, v.Variant)
-	}
-	return failed
-}
-
 // Excluding returns a copy of r with these variants as its [result.RunFacts.Excluded], except for those whose
 // violation r itself has found.
 func Excluding(r *result.Run, variants []string) *result.Run {
@@ -120,7 +111,7 @@ func read(r *result.Run, at string) *decider {
 	if !r.Scorecard && !r.RanksByStore {
 		return nil
 	}
-	failed := Failed(r)
+	failed := r.Failed()
 	d := &decider{Verdict: &Verdict{Run: r.Without(failed), Rule: ruleOf(r)}, at: at, facts: r.About()}
 	for _, variant := range Variants(r) {
 		facts := r.AboutVariant(variant)

@@ -70,7 +70,7 @@ func StoreCurve(r *result.Run) *result.Run {
 // store stage if it belongs to a variant, and otherwise from the workloads that r selected. If that stage has none, they
 // come from the other. Sweeps leaves out the variants that violated the contract. v is the verdict of r, or nil.
 func Sweeps(r *result.Run, v *Verdict) []Sweep {
-	r = r.Without(Failed(r))
+	r = r.Without(r.Failed())
 	var list []Sweep
 	for _, more := range [][]Sweep{
 		sweeps(r, false), sweeps(StoreCases(r), false), sweeps(storeRun(r, r.Work), false),

@@ -52,7 +52,8 @@ func TestCompareReachesTheStore(t *testing.T) {
 		{[]string{"rwmutex", "epoch", "-in", slow}, exit.Failed, 2, 2, 30},
 		{[]string{"rwmutex", "epoch", "-in", slow, "-row", "Txn"}, exit.OK, 1, 0, 0},
 		{[]string{"sharded", "epoch", "-in", slow}, exit.OK, 2, 2, 9}, // sharded is no finalist
-		{[]string{"rwmutex", "epoch", "-in", short}, exit.OK, 2, 2, 3},
+		{[]string{"rwmutex", "epoch", "-in", short}, exit.Inconclusive, 2, 2, 3},
+		{[]string{"rwmutex", "epoch", "-in", short, "-row", "Txn"}, exit.OK, 1, 0, 0},
 		{[]string{"rwmutex", "epoch", "-in", short, "-row", "Ycsb|Tpc"}, exit.Inconclusive, 2, 0, 0},
 		{[]string{fast, slow}, exit.Failed, 6, 6, 30},
 	} {
@@ -66,8 +67,8 @@ func TestCompareReachesTheStore(t *testing.T) {
 			t.Errorf("%q: exit code %d, %v\n%s%s", c.args, code, err, out, log)
 		}
 	}
-	out, log := succeed(t, "compare", "rwmutex", "epoch", "-in", short)
-	contains(t, out+log, "THE STORE", "tpc-b/rows=100000", "the store has cases without a verdict")
+	_, out, log := command(t, "compare", "rwmutex", "epoch", "-in", short)
+	contains(t, out+log, "THE STORE", "tpc-b/rows=100000", "in the store, inconclusive: 2 of 2")
 
 	r := loadRun(t, fast)
 	stored := func() string {

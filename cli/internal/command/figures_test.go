@@ -135,7 +135,7 @@ func TestASelectionKeepsTheVerdict(t *testing.T) {
 	if contains(t, slide, "Choose epoch", "Not shown: epoch."); strings.Contains(slide, ">epoch<") {
 		t.Error("the slide has a bar for epoch")
 	}
-	for flags, want := range map[string]string{"": "sharded", "-baseline rwmutex": "rwmutex"} {
+	for flags, want := range map[string]string{"": "rwmutex", "-baseline sharded": "sharded"} {
 		rows := tableOf(t, drawn("a.csv", "-variant sharded,epoch "+flags))
 		if last := rows[len(rows)-1]; last[slices.Index(rows[0], "baseline")] != want {
 			t.Errorf("%q: the table ends with %q, want the baseline %s", flags, last, want)

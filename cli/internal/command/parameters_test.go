@@ -39,7 +39,7 @@ func TestParametersFromRunToSlide(t *testing.T) {
 		{plotted("a.svg", "-kind", "throughput", "-variant", "sharded"), "gc 100|sharded/shards=64|0 0 576 324",
 			"gc off|epoch"},
 		{plotted("a.svg", "-kind", "throughput", "-mode", "unpinned/gc=off"), "gc off|epoch", "gc 100"},
-		{plotted("a.csv", "-variant", typed), "gc off|gc 100|workloads,txn," + stored, "sharded"},
+		{plotted("a.csv", "-variant", typed), "gc off|gc 100|workloads,txn," + stored, "txn,sharded"},
 	} {
 		contains(t, c.text, strings.Split(c.has, "|")...)
 		for word := range strings.SplitSeq(c.lacks, "|") {

@@ -42,11 +42,9 @@ func (c *record) noteIf(applies bool, note string) {
 
 // records returns those of all stages, in the order of a run. The memory of a long reader comes first.
 func records(whole *result.Run) []record {
-	r := whole
-	if facts := whole.About(); facts.Shown != nil { // the ratio of a case needs only the baseline beside its variant
-		r = verdict.Selected(verdict.Showing(whole, append(slices.Clip(facts.Shown), facts.Baseline)))
-	}
-	list := slices.Concat(memory(r), checks(r), endurance(r), throughputs("workloads", r), responses("responses", r))
+	failed, facts := whole.Failed(), whole.About()
+	r := whole.Without(failed) // such a variant keeps only the rows that say what it did
+	list := slices.Concat(memory(r), checks(r), endurance(whole), throughputs("workloads", r), responses("responses", r))
 	for _, stage := range result.StoreStages() {
 		if stage.Responses {
 			list = append(list, responses(stage.Name, stage.Of(r))...)
@@ -54,9 +52,8 @@ func records(whole *result.Run) []record {
 			list = append(list, throughputs(stage.Name, stage.Of(r))...)
 		}
 	}
-	list = slices.Concat(list, unmeasured(r), standings(verdict.Decide(whole)))
+	list = slices.Concat(list, unmeasured(whole), standings(verdict.Decide(whole)))
 	list = slices.DeleteFunc(list, func(c record) bool { return verdict.Hidden(whole, c.variant) })
-	failed, facts := verdict.Failed(r), r.About()
 	for i := range list {
 		c := &list[i]
 		row := cmp.Or(c.row, &result.Row{Workload: parameter.Base(c.workload)})
@@ -69,7 +66,7 @@ func records(whole *result.Run) []record {
 			c.params[key] = value
 		}
 		c.noteIf(slices.Contains(failed, c.variant), "the variant violated the contract")
-		c.noteIf(r.Partial && !r.Concluded, "partial run")
+		c.noteIf(whole.Partial && !r.Concluded, "partial run")
 		c.noteIf(c.busy || r.Busy && (!facts.MarksLoad || c.stage == "endurance"), "the machine was busy")
 		design := r.Designs.Of(c.variant)
 		c.noteIf(design.Models != "", "model of "+design.Models)
@@ -132,7 +129,7 @@ func endurance(r *result.Run) (list []record) {
 		for _, interval := range e.Intervals {
 			rates = append(rates, interval.Rate)
 		}
-		if len(rates) > 0 {
+		if len(rates) > 0 && !slices.Contains(r.Failed(), e.Variant) {
 			c.value = single(stats.Summarize(rates).Median)
 		}
 		c.noteIf(e.Grows, string(verdict.Grows))
@@ -258,6 +255,11 @@ func unmeasured(r *result.Run) (list []record) {
 		list = append(list, record{
 			stage: "failed", workload: f.Workload, variant: f.Variant, threads: f.Threads, notes: []string{f.Error},
 		})
+	}
+	for _, variant := range r.Failed() {
+		if !slices.ContainsFunc(list, func(c record) bool { return c.variant == variant }) {
+			list = append(list, record{stage: "failed", variant: variant})
+		}
 	}
 	for _, s := range r.Skipped {
 		list = append(list, record{

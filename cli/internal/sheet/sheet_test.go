@@ -24,7 +24,7 @@ func TestEveryStageHasItsRows(t *testing.T) {
 	}
 	r.Busy, r.Facts = true, &result.RunFacts{MarksLoad: true}
 	r.Skipped = []result.Skip{{Variant: "epoch", Workload: "retain", Lacks: "core.Retainer"}}
-	r.Failures = []result.Failure{{Variant: "sharded", Workload: "mixed", Threads: 2, Error: "lost"}}
+	r.Failures = []result.Failure{{Variant: "osic", Workload: "mixed", Threads: 2, Error: "lost"}}
 	rows, err := csv.NewReader(bytes.NewReader(CSV([]*result.Run{r}))).ReadAll()
 	if err != nil {
 		t.Fatal(err)
@@ -34,14 +34,15 @@ func TestEveryStageHasItsRows(t *testing.T) {
 		stages[row[0]]++
 	}
 	want := map[string]int{"check": 3, "endurance": 3, "workloads": 8, "store": 9, "clients": 1, "final": 2,
-		"failed": 1, "skipped": 1, "verdict": 2}
+		"failed": 1, "skipped": 1, "verdict": 3}
 	if !maps.Equal(stages, want) {
 		t.Errorf("rows by stage: %v", stages)
 	}
 	for _, cells := range []string{
 		"workload:txn|variant:epoch|unit:ops/s|median:4000000|low:2666667|high:8000000|baseline:rwmutex|ratio:4|ratio_low:4",
 		"variant:'=1+1|mode:unpinned, gc off|samples:3|low:|ratio:0.5|ratio_high:|flush_us:1000|reads:50",
-		"stage:store|variant:sharded|shards:2|ops:16|note:the variant violated the contract",
+		"stage:store|variant:sharded|shards:2|ops:16|note:",
+		"stage:failed|variant:osic|median:|note:lost, the variant violated the contract",
 		"stage:clients|rate:1000|unit:ns|median:7|p99:90|note:did not keep up",
 		"variant:rwmutex|mode:unpinned, gc off|note:the machine was busy",
 		"stage:endurance|variant:epoch|note:the machine was busy",

@@ -16,6 +16,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/command/saved"
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
@@ -56,12 +57,12 @@ EXAMPLES
   xbench compare old.txt new.txt
 
 EXIT CODES
-  0    all benchmark cases are decided, and B is slower in none; undecided cases of the
-       store stage count only if -row selects no others
+  0    all benchmark cases are decided, and B is slower in none
   1    B is slower in some case
-  2    invalid arguments or input file, or two machines without -across
+  2    invalid arguments or input file, two machines without -across, or A or B
+       is a variant that violated the contract
   3    inconclusive: B is slower in no case, but some are undecided or only on one side,
-       or the output of go test shows a failure or is truncated
+       or a file shows a failure or a violation, or is truncated
   4    the output could not be written`,
 		FlagSet: fs,
 	}
@@ -82,7 +83,7 @@ EXIT CODES
 				return exit.UsageError(fmt.Errorf("-row: %w", err))
 			}
 		}
-		found, err := compared(sides[0], sides[1], *in, o)
+		found, err := compared(inv, sides[0], sides[1], *in, o)
 		if err != nil {
 			return exit.UsageError(err)
 		}
@@ -94,10 +95,9 @@ EXIT CODES
 		if err != nil {
 			return exit.EnvironmentError(err)
 		}
-		if s := found.Store; s != nil && s.Count(compare.Slower) > 0 && found.Count(compare.Slower) == 0 {
+		// The worse verdict counts.
+		if s := found.Store; s != nil && found.Count(compare.Slower) == 0 && verdict(s) != nil {
 			return fmt.Errorf("in the store, %w", verdict(s))
-		} else if s != nil && !s.Complete() {
-			inv.Note("the store has cases without a verdict, which the exit code does not show")
 		}
 		return verdict(found.Comparison)
 	}
@@ -105,7 +105,7 @@ EXIT CODES
 }
 
 // compared compares two variants, or two files.
-func compared(a, b, in string, o compare.Options) (none finding, err error) {
+func compared(inv *base.Invocation, a, b, in string, o compare.Options) (none finding, err error) {
 	if isFile(a) != isFile(b) {
 		if isFile(a) {
 			a, b = b, a
@@ -116,16 +116,16 @@ func compared(a, b, in string, o compare.Options) (none finding, err error) {
 		if in != "" {
 			return none, errors.New("-in applies only when comparing two variants: leave it out")
 		}
-		return compareFiles(a, b, o)
+		return compareFiles(inv, a, b, o)
 	}
-	c, err := compareVariants(a, b, in, o)
+	c, err := compareVariants(inv, a, b, in, o)
 	if err != nil && in == "" && !base.Tuned(a) && strings.ContainsAny(a, "./") {
 		return none, fmt.Errorf("%s and %s are not files, and cannot be compared as variants: %w", a, b, err)
 	}
 	return c, err
 }
 
-func compareVariants(a, b, in string, o compare.Options) (none finding, err error) {
+func compareVariants(inv *base.Invocation, a, b, in string, o compare.Options) (none finding, err error) {
 	if in == "" {
 		newest, err := result.Newest(base.ResultsDir)
 		if err != nil {
@@ -144,6 +144,11 @@ func compareVariants(a, b, in string, o compare.Options) (none finding, err erro
 	b, errB := base.StoredName(b, r.Variants())
 	if err := cmp.Or(errA, errB); err != nil {
 		return none, err
+	}
+	for _, variant := range saved.Judged(inv, r, in).Failed() {
+		if variant == a || variant == b {
+			return none, fmt.Errorf("%s: %s; fix it, and measure again", in, violated(variant))
+		}
 	}
 	c, err := withStore(r, r, o, func(r *result.Run) []result.Row { return pairedRows(r, a, b) },
 		func(r, _ *result.Run) (*compare.Comparison, error) { return compare.Variants(r, a, b, o) })

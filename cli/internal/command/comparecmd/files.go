@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/saved"
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -12,7 +14,7 @@ import (
 )
 
 // compareFiles compares two results of xbench run, or two outputs of go test.
-func compareFiles(a, b string, o compare.Options) (none finding, err error) {
+func compareFiles(inv *base.Invocation, a, b string, o compare.Options) (none finding, err error) {
 	runA, outA, err := readMeasurements(a)
 	if err != nil {
 		return none, err
@@ -25,13 +27,7 @@ func compareFiles(a, b string, o compare.Options) (none finding, err error) {
 	remedy := "measure both on one machine"
 	switch {
 	case runA != nil && runB != nil:
-		rows := latestRows
-		if o.Across { // ratios need paired rows
-			rows = func(r *result.Run) []result.Row { return r.Store }
-		}
-		c, err = withStore(runA, runB, o, rows, func(a, b *result.Run) (*compare.Comparison, error) {
-			return compare.Runs(a, b, o)
-		})
+		c, err = compareRuns(saved.Judged(inv, runA, a), saved.Judged(inv, runB, b), o)
 		remedy = "-across compares ratios to " + result.Baseline + " only"
 	case runA != nil || runB != nil:
 		err = fmt.Errorf("%s and %s: one is from xbench run, the other from go test; name two files of one kind", a, b)

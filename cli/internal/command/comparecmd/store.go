@@ -7,6 +7,7 @@ import (
 
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 	ranking "xidlab/internal/verdict"
 )
 
@@ -44,6 +45,36 @@ func withStore(a, b *result.Run, o compare.Options, ofStore func(*result.Run) []
 		main.Warnings = append(main.Warnings, "Only one run has a store stage, so that is not compared.")
 	}
 	return finding{Comparison: main, Store: store}, err
+}
+
+// compareRuns leaves out each variant that violated the contract. If -row selects one of its cases, that is a problem.
+func compareRuns(a, b *result.Run, o compare.Options) (finding, error) {
+	var problems []string
+	for side, r := range []*result.Run{a, b} {
+		for _, variant := range r.Failed() {
+			if o.Rows == nil || slices.ContainsFunc(slices.Concat(r.Rows, r.Store), func(row result.Row) bool {
+				return row.Variant == variant && o.Rows.MatchString(row.Name())
+			}) {
+				problems = append(problems, "AB"[side:side+1]+": "+violated(variant))
+			}
+		}
+	}
+	rows := latestRows
+	if o.Across { // ratios need paired rows
+		rows = func(r *result.Run) []result.Row { return r.Store }
+	}
+	c, err := withStore(a.Without(a.Failed()), b.Without(b.Failed()), o, rows,
+		func(a, b *result.Run) (*compare.Comparison, error) { return compare.Runs(a, b, o) })
+	if err == nil {
+		c.Problems = append(c.Problems, problems...)
+	} else if problems != nil {
+		err = fmt.Errorf("%w (%s)", err, problems[0])
+	}
+	return c, err
+}
+
+func violated(variant string) string {
+	return format.Line(variant) + " violated the contract, so its times do not count"
 }
 
 // pairedRows returns the final if it has both variants, and else the first samples.

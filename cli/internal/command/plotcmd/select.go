@@ -1,7 +1,6 @@
 package plotcmd
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,7 +9,6 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
-	"xidlab/internal/rank"
 	"xidlab/internal/verdict"
 )
 
@@ -50,15 +48,6 @@ func selectedNames(list string, all []string) (shown []string, err error) {
 		shown = append(shown, verdict.Only(all, selected)...)
 	}
 	return shown, nil
-}
-
-// overShown gives r a baseline that -variant has selected. Programs rely on that for the ratios of a CSV table.
-func overShown(r *result.Run) {
-	if part := verdict.Selected(r); verdict.Hidden(r, cmp.Or(r.About().Baseline, result.Baseline)) {
-		if m := cmp.Or(rank.New(part), rank.New(part.StoreRun())); m != nil {
-			r.Facts.Baseline = m.Baseline
-		}
-	}
 }
 
 // onlyMode keeps one mode in each stage of r. It is the one with the highest rank among those that have all words

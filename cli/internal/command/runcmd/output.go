@@ -96,7 +96,7 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 	} else {
 		fmt.Fprint(inv.Out, plan.skippedUsers(r))
 	}
-	sound := r.Without(verdict.Failed(r)) // no table may mark another variant as the fastest
+	sound := r.Without(r.Failed()) // no table may mark another variant as the fastest
 	timed := verdictsResponses(sound)
 	card, width := verdict.Decide(r), inv.Width(format.PageWidth)
 	if !out.json && out.costs == nil {
