@@ -97,6 +97,8 @@ func Execute(ctx context.Context, inv *base.Invocation) int {
   xbench COMMAND -h               help for a command
   xbench --version                the same as xbench version
 
+A flag that takes a list may be repeated: -variant a -variant b means -variant a,b.
+
 EXIT CODES
   0    success
   1    a finding, such as a contract violation or a slowdown

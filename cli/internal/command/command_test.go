@@ -42,7 +42,10 @@ var noSuchFile = readError("missing")
 
 // brief are flags for a run of a fraction of a second.
 func brief(dir string, more ...string) []string {
-	return append([]string{"run", "-o", dir, "-duration", "1ms", "-slices", "2", "-pinned=false", "-threads", "1", "-plots=false", "-check=false", "-endure=0", "-store=false"}, more...)
+	if !slices.ContainsFunc(more, func(arg string) bool { return strings.HasPrefix(arg, "-threads") }) {
+		more = append([]string{"-threads", "1"}, more...)
+	}
+	return append([]string{"run", "-o", dir, "-duration", "1ms", "-slices", "2", "-pinned=false", "-plots=false", "-check=false", "-endure=0", "-store=false"}, more...)
 }
 
 // resultFile returns the one result under dir.
@@ -238,7 +241,7 @@ func TestBadInput(t *testing.T) {
 		{"import pg-csvlog " + notLog, exit.Usage, `add -o FILE.trace, or -dump`},
 		{"import pg-csvlog " + notLog + " -o " + dir + "/t.trace", exit.Usage, `x\.csv:1`},
 		{"import pg-csvlog " + truncated + " -o " + dir + "/t.trace", exit.Usage, `cut\.csv\.gz:\d+`},
-		{"import pg-csvlog " + notLog + " -q", exit.Usage, `-q`},
+		{"import pg-csvlog " + notLog + " -q", exit.Usage, `unknown flag "q"`},
 		{"import pg-csvlog " + logFile + " -o " + filepath.Join(inFolder, "t.trace"), exit.Environment, `a-file`},
 	} {
 		args := strings.Fields(c.args)

@@ -82,10 +82,10 @@ func workDir(t *testing.T) string {
 // shorter has the flags that cut a command short, by a part of its line. Long runs
 // take the commands as they are written.
 var shorter = map[string]string{
-	"xbench run ":        " -duration 1ms -slices 1 -threads 1 -check=false -endure 0 -store=false",
-	"xbench explore ":    " -program snapshot -progress=false",
+	"xbench run ":        " -duration 1ms -slices 1 -threads= -threads 1 -check=false -endure 0 -store=false",
+	"xbench explore ":    " -program= -program snapshot -progress=false",
 	"xbench check -with": " -duration 100ms",
-	"xbench run -with":   " -workload txn,retain",
+	"xbench run -with":   " -workload= -workload txn,retain",
 	" -duration ":        " -duration 100ms",
 }
 

@@ -12,6 +12,7 @@ import (
 	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/render"
+	"xidlab/internal/format"
 	"xidlab/internal/parameter"
 )
 
@@ -111,7 +112,7 @@ func (inv *Invocation) leaveOut(refused []build.Refusal, variant string) {
 		rest := slices.DeleteFunc(names, func(name string) bool {
 			return slices.ContainsFunc(refused, func(r build.Refusal) bool { return r.Variant == parameter.Base(name) })
 		})
-		inv.Args = append(slices.Clip(inv.Args), "-variant", strings.Join(rest, ","))
+		inv.Args = append(format.WithoutFlags(inv.Args, "variant"), "-variant", strings.Join(rest, ","))
 	}
 }
 

@@ -38,9 +38,9 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	f := &exploreFlags{test: inv.Test}
 	fs := flagset.New("explore", &inv.Help)
 	f.with.Define(fs)
-	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
+	flagset.List(fs, &f.variant, "variant", "only these variants, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.mutant, "mutant", "", "check the mutant `NAME` (see xbench mutants -list)")
-	fs.StringVar(&f.program, "program", "", "programs to run, `NAME,...` (see -list), or the text of one;\n\tthe name \"none\" runs only the progress check")
+	flagset.List(fs, &f.program, "program", "programs to run, `NAME,...` (see -list), or the text of one;\n\tthe name \"none\" runs only the progress check")
 	fs.StringVar(&f.strategy, "strategy", "", "search strategy: "+strings.Join(sched.Strategies(), ", ")+" (default: dpor;\n\tfor large programs dfs, with a bound that grows from 2)")
 	fs.StringVar(&f.bound, "bound", "", "dfs: at most `N` preemptions, -1 for no limit (default 2);\n\tpct: bug depth (default 3)")
 	fs.DurationVar(&f.budget, "budget", exploreBudget,
@@ -130,7 +130,7 @@ type mutantsFlags struct {
 func MutantsCommand(inv *base.Invocation) *ffcli.Command {
 	f := &mutantsFlags{}
 	fs := flagset.New("mutants", &inv.Help)
-	fs.StringVar(&f.mutant, "mutant", "", "only mutants whose names contain one of `TEXT,...`")
+	flagset.List(fs, &f.mutant, "mutant", "only mutants whose names contain one of `TEXT,...`")
 	fs.BoolVar(&f.list, "list", false, "list the mutants and exit")
 	fs.BoolVar(&f.full, "full", false, "run every test layer on every mutant, not only the layers required to kill it")
 	fs.DurationVar(&f.budget, "budget", 20*time.Minute, "approximate total time limit")

@@ -39,6 +39,22 @@ func (p *Pinned) Set(s string) error {
 	return fmt.Errorf("want true, false or both")
 }
 
+// List defines a flag whose value is a list with commas. If the flag is repeated, its lists add up. An empty value
+// restores the default.
+func List(fs *flag.FlagSet, value *string, name, usage string) { fs.Var((*list)(value), name, usage) }
+
+type list string
+
+func (l *list) String() string { return string(*l) }
+
+func (l *list) Set(more string) error {
+	if *l != "" && more != "" {
+		more = string(*l) + "," + more
+	}
+	*l = list(more)
+	return nil
+}
+
 // IsSet reports whether the flag was on the command line.
 func IsSet(fs *flag.FlagSet, name string) (set bool) {
 	fs.Visit(func(f *flag.Flag) { set = set || f.Name == name })
@@ -61,17 +77,23 @@ func Explain(root *ffcli.Command, args []string, err error) error {
 			command = c
 		}
 	}
-	if name, ok := strings.CutPrefix(err.Error(), "error parsing commandline arguments: flag provided but not defined: -"); ok {
-		if command == root {
-			return exit.UsageError(fmt.Errorf("%s: flags come after the command, as in xbench run -quick", args[0]))
-		}
+	complaint := strings.TrimPrefix(err.Error(), "error parsing commandline arguments: ")
+	if command == root && strings.HasPrefix(complaint, undefined) {
+		return exit.UsageError(fmt.Errorf("%s: flags come after the command, as in xbench run -quick", args[0]))
+	}
+	return explain(command.FlagSet, complaint)
+}
+
+const undefined = "flag provided but not defined: -"
+
+func explain(fs *flag.FlagSet, complaint string) error {
+	if name, ok := strings.CutPrefix(complaint, undefined); ok {
 		var known []string
-		command.FlagSet.VisitAll(func(f *flag.Flag) { known = append(known, f.Name) })
+		fs.VisitAll(func(f *flag.Flag) { known = append(known, f.Name) })
 		if suggestion := workload.CheckName("flag", name, known); suggestion != nil {
 			return exit.UsageError(suggestion)
 		}
 	}
-	complaint := strings.TrimPrefix(err.Error(), "error parsing commandline arguments: ")
 	if strings.HasSuffix(complaint, "for flag -duration: parse error") {
 		complaint += ": give a number with a unit, such as 30s"
 	}
@@ -90,7 +112,7 @@ func Interleaved(fs *flag.FlagSet, args []string) (files []string, err error) {
 			if errors.Is(err, flag.ErrHelp) {
 				return nil, err
 			}
-			return nil, exit.UsageError(err)
+			return nil, explain(fs, err.Error())
 		}
 		if args = fs.Args(); len(args) > 0 && len(args[0]) > 1 && args[0][0] == '-' {
 			return append(files, args...), nil // they follow "--"

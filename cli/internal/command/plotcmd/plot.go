@@ -36,9 +36,9 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs := flagset.New("plot", &inv.Help)
 	fs.StringVar(&f.out, "o", "", "write the plots into the folder `DIR`, one plot into a .pdf, .svg or .png\n"+
 		"\tfile, or a table of all cases into a .csv file (default: beside the results)")
-	fs.StringVar(&f.kinds, "kind", "", "draw only these, separated by commas: `NAMES` of kinds, or of plots such as\n"+
+	flagset.List(fs, &f.kinds, "kind", "draw only these, separated by commas: `NAMES` of kinds, or of plots such as\n"+
 		"\tthroughput-txn or throughput-txn-log (default: all kinds, and print the tables)")
-	fs.StringVar(&f.variant, "variant", "", "only these variants of the run, `NAME,...`")
+	flagset.List(fs, &f.variant, "variant", "only these variants of the run, `NAME,...`")
 	base.DefineBaseline(fs, &f.baseline, "that of the run")
 	fs.StringVar(&f.mode, "mode", "", "only one `MODE` of the run, such as headline, unpinned or pinned/gc=off")
 	c := &ffcli.Command{
@@ -90,7 +90,7 @@ EXIT CODES
 		}
 		for _, r := range runs {
 			inv.Note(scorecard.NoFinalist(r)...)
-			if failed := slices.Compact(slices.Sorted(slices.Values(verdict.Failed(verdict.Selected(r))))); len(failed) > 0 {
+			if failed := verdict.Selected(r).Failed(); len(failed) > 0 {
 				inv.Note("not recommended for a violation of the contract: " + format.Line(format.List(failed, "and")))
 			}
 		}
@@ -130,7 +130,7 @@ func drawAll(inv *base.Invocation, files []string, runs []*result.Run, dir strin
 		if err != nil {
 			return err
 		}
-		if err := result.WriteTables(inv.Out, verdict.Selected(r)); err != nil {
+		if err := result.WriteTables(inv.Out, verdict.Selected(r.Without(r.Failed()))); err != nil {
 			return err
 		}
 		paths, err := plot.Write(plot.Charts(r), stem)
@@ -159,11 +159,6 @@ func (f *plotFlags) extension() string {
 func (f *plotFlags) writeTable(inv *base.Invocation, runs []*result.Run) error {
 	if f.kinds != "" {
 		return exit.UsageError(fmt.Errorf("-o %s gets every case of the run: leave out -kind", f.out))
-	}
-	for _, r := range runs {
-		if f.baseline == "" {
-			overShown(r)
-		}
 	}
 	table := sheet.CSV(runs)
 	if table == nil {

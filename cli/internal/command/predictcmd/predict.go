@@ -58,12 +58,12 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs := flagset.New("predict", &inv.Help)
 	f := &predictFlags{set: fs}
 	f.With.Define(fs)
-	fs.StringVar(&f.Variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
-	fs.StringVar(&f.workload, "workload", "", "the workloads, `NAME,...` (see xbench list; default:\n\t"+predictedWorkloads+")")
+	flagset.List(fs, &f.Variant, "variant", "only these variants, `NAME,...` (see xbench list)")
+	flagset.List(fs, &f.workload, "workload", "the workloads, `NAME,...` (see xbench list; default:\n\t"+predictedWorkloads+")")
 	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` instead of the default workloads")
 	fs.StringVar(&f.machine, "machine", predict.DefaultProfile, "the machine: "+strings.Join(predict.Profiles(), ", ")+
 		", or a profile `FILE`;\n\twithout this flag, a workload with work runs on all of them")
-	fs.StringVar(&f.cores, "cores", "", "core counts, `N,...` (default: powers of two, as far as the model is validated)")
+	flagset.List(fs, &f.cores, "cores", "core counts, `N,...` (default: powers of two, as far as the model is validated)")
 	fs.BoolVar(&f.quick, "quick", false, "a first look: -seeds 1 -length 0.5")
 	fs.Uint64Var(&f.seed, "seed", 1, "the first random seed; the same flags always give the same predictions")
 	fs.IntVar(&f.seeds, "seeds", predictSeeds, "simulate each point `N` times")

@@ -45,23 +45,23 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs.BoolVar(&f.details, "details", false, "also print the whole scorecard, and every workload, mode and metric")
 	fs.BoolVar(&f.costs, "costs", false, "check single operations of "+strings.Join(costs.Variants(), ", ")+"\n\tagainst their performance targets; -variant shows others")
 	fs.BoolVar(&f.explain, "explain", false, "record and print the variants' internal counters, such as retries")
-	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
+	flagset.List(fs, &f.variant, "variant", "only these variants, `NAME,...` (see xbench list)")
 	base.DefineBaseline(fs, &f.baseline, "your xid engine, "+result.Baseline+" or the first")
-	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see xbench list)")
+	flagset.List(fs, &f.workload, "workload", "only these workloads, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` (see xbench import) instead of the\n\tdefault workloads")
 	fs.StringVar(&f.pace, "pace", base.PaceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
-	fs.StringVar(&f.rate, "rate", "", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M); the scorecard's\n"+
+	flagset.List(fs, &f.rate, "rate", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M); the scorecard's\n"+
 		"\tp99 is that at the lowest rate, or else at 100k")
-	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: about five from 1 to the number of\n"+
+	flagset.List(fs, &f.threads, "threads", "thread counts, `N,...` (default: about five from 1 to the number of\n"+
 		"\tCPUs or the CPU quota; for selected workloads every power of two)")
-	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
+	flagset.List(fs, &f.cpus, "cpus", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
 	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget for the samples; exceeded if their minimum takes longer\n\t(default: about "+usualDuration.String()+", plus "+threadCountDuration.String()+" per -threads entry after the second;\n\twith -quick "+quickFullDuration.String()+", or "+quickDuration.String()+" for selected workloads;\n\twith -costs "+costsDuration.String()+", with both "+quickCostsDuration.String()+", with -pace "+pacedDuration.String()+")")
 	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for the workloads and the order of samples")
 	fs.BoolVar(&f.json, "json", false, "print the results as JSON instead of text")
 	fs.StringVar(&f.out, "o", base.ResultsDir, "write the results into this machine's folder under `DIR`")
 	fs.BoolVar(&f.plots, "plots", true, "write the report and the plots beside the results")
-	fs.StringVar(&f.gc, "gc", "", "Go GC settings, `MODE,...`: ballast (on, with a live heap of 64 MiB),\n\toff, or a GOGC percentage (default: off and ballast; only off\n\twith -quick, -costs or -pinned=false)")
+	flagset.List(fs, &f.gc, "gc", "Go GC settings, `MODE,...`: ballast (on, with a live heap of 64 MiB),\n\toff, or a GOGC percentage (default: off and ballast; only off\n\twith -quick, -costs or -pinned=false)")
 	fs.Var(&f.pinned, "pinned", "pin workers to CPUs: true, false or both (default: both; true with\n\t-quick; false if the system does not permit pinning)")
 	return f, fs
 }

@@ -29,8 +29,8 @@ func TestTablesFitTheMemoryLimit(t *testing.T) {
 		{512, "-workload ycsb-a/rows=906k", "", ""},
 		{512, "-rows 1700000", "tpc-b/rows=1700000 needs", ""},
 		{512, "-workload ycsb-a/rows=10M -store", "ycsb-a/rows=10000000 needs", ""},
-		{512, "-workload ycsb-a/rows=10M -variant bare,epoch", "needs over", ""},
-		{512, "-workload txn,ycsb-a/rows=10M -variant bare", "", ""}, // it cannot run the store
+		{512, "-workload ycsb-a/rows=10M -variant bare", "needs over", ""},
+		{512, "-workload txn,ycsb-a/rows=10M -variant= -variant bare", "", ""}, // it cannot run the store
 		{256, "-workload ycsb-a/rows=453k", "", killed + "use at most 340000 rows, or raise the memory limit to 288 MiB"},
 		{288, "-workload ycsb-a/rows=453k", "", ""},
 		{128, "-rows 1000", "", killed + "raise the memory limit to 161 MiB"},
