@@ -18,27 +18,20 @@ import (
 // epoch is faster than rwmutex everywhere, except perhaps in the final.
 func withFinal(t *testing.T, speedInFinal float64, rounds int) string {
 	t.Helper()
-	r := scorecardtest.Run(scorecardtest.Three()...)
-	r.Rows = append(r.Rows, scorecardtest.Row(result.Reference, result.FetchAdd, 2, 9, 1))
-	for _, row := range r.Store {
-		if speed := map[string]float64{"rwmutex": 1, "epoch": speedInFinal}[row.Variant]; speed > 0 {
-			r.Final = append(r.Final, scorecardtest.Row(row.Variant, row.Workload, row.Threads, rounds, speed,
-				row.Params...))
+	return storedThree(t, func(r *result.Run) {
+		r.Rows = append(r.Rows, scorecardtest.Row(result.Reference, result.FetchAdd, 2, 9, 1))
+		for _, row := range r.Store {
+			if speed := map[string]float64{"rwmutex": 1, "epoch": speedInFinal}[row.Variant]; speed > 0 {
+				r.Final = append(r.Final, scorecardtest.Row(row.Variant, row.Workload, row.Threads, rounds, speed,
+					row.Params...))
+			}
 		}
-	}
-	for _, row := range slices.Concat(r.Store, r.Final) {
-		for i := range row.Slices {
-			row.Slices[i].Contamination = result.Contamination{CoRun: 0.8, RunDelay: time.Millisecond}
+		for _, row := range slices.Concat(r.Store, r.Final) {
+			for i := range row.Slices {
+				row.Slices[i].Contamination = result.Contamination{CoRun: 0.8, RunDelay: time.Millisecond}
+			}
 		}
-	}
-	rec, err := result.Create(t.TempDir(), *r)
-	if err == nil {
-		err = rec.Finish(time.Now())
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return rec.JSONPath()
+	})
 }
 
 func TestCompareReachesTheStore(t *testing.T) {
