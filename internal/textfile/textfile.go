@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"github.com/ulikunitz/xz"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // MaxWindow limits the memory that a zstd window or an xz dictionary may ask for. It is
@@ -29,39 +30,21 @@ func NewReader(r io.Reader) (io.ReadCloser, error) {
 	if err != nil {
 		return nil, err
 	}
-	text := bufio.NewReaderSize(&sticky{r: raw}, 1<<16)
-	head, _ := text.Peek(tarMagicAt + len("ustar")) // a later Read returns the error
-	if name := archive(head); name != "" {
-		raw.Close()
-		return nil, fmt.Errorf("this is %s, not text; unpack it first", name)
-	}
-	var decoded io.Reader = text
-	switch {
-	case bytes.HasPrefix(head, []byte("\xef\xbb\xbf")):
-		text.Discard(3)
-	case bytes.HasPrefix(head, []byte("\xff\xfe")), bytes.HasPrefix(head, []byte("\xfe\xff")):
-		decoded = unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder().Reader(text)
-	}
 	return struct {
 		io.Reader
 		io.Closer
-	}{decoded, raw}, nil
+	}{transform.NewReader(explained{raw}, unicode.BOMOverride(transform.Nop)), raw}, nil
 }
 
-// A sticky reader repeats its first error, which bufio reports only once.
-type sticky struct {
-	r   io.Reader
-	err error
-}
+// An explained reader gives the remedy for a zstd window above the limit.
+type explained struct{ io.Reader }
 
-func (s *sticky) Read(p []byte) (n int, err error) {
-	if s.err == nil {
-		n, s.err = s.r.Read(p)
-		if errors.Is(s.err, zstd.ErrWindowSizeExceeded) || errors.Is(s.err, zstd.ErrDecoderSizeExceeded) {
-			s.err = fmt.Errorf("zstd: %w", errWindow)
-		}
+func (e explained) Read(p []byte) (int, error) {
+	n, err := e.Reader.Read(p)
+	if errors.Is(err, zstd.ErrWindowSizeExceeded) || errors.Is(err, zstd.ErrDecoderSizeExceeded) {
+		err = fmt.Errorf("zstd: %w", errWindow)
 	}
-	return n, s.err
+	return n, err
 }
 
 func decompress(b *bufio.Reader) (io.ReadCloser, error) {
@@ -104,23 +87,4 @@ func headerError(format string, err error) error {
 		err = io.ErrUnexpectedEOF
 	}
 	return fmt.Errorf("%s: %w", format, err)
-}
-
-const tarMagicAt = 257
-
-// archive names the container that starts with head, if any.
-func archive(head []byte) string {
-	switch {
-	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		return "a zip archive"
-	case bytes.HasPrefix(head, []byte("\x04\x22\x4d\x18")):
-		return "lz4 data"
-	case bytes.HasPrefix(head, []byte("7z\xbc\xaf")):
-		return "a 7z archive"
-	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		return "gzip data compressed again"
-	case len(head) > tarMagicAt && head[tarMagicAt-1] == 0 && bytes.HasPrefix(head[tarMagicAt:], []byte("ustar")):
-		return "a tar archive"
-	}
-	return ""
 }

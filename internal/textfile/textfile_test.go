@@ -51,7 +51,7 @@ func TestCompressed(t *testing.T) {
 func TestEncodings(t *testing.T) {
 	for data, want := range map[string]string{
 		"": "", "é\n": "é\n", "BZh is text": "BZh is text", "\xe9 stays": "\xe9 stays",
-		"\xef\xbb\xbfé\n": "é\n", "\xff\xfe\xe9\x00\n\x00": "é\n", "\xfe\xff\x00\xe9\x00\n": "é\n",
+		"\xef\xbb\xbf\xe9": "\xe9", "\xef\xbb\xbfé\n": "é\n", "\xff\xfe\xe9\x00\n\x00": "é\n", "\xfe\xff\x00\xe9\x00\n": "é\n",
 	} {
 		if got, err := read(data); got != want || err != nil {
 			t.Errorf("%q: got %q, %v, want %q", data, got, err, want)
@@ -61,11 +61,8 @@ func TestEncodings(t *testing.T) {
 
 func TestRefusals(t *testing.T) {
 	for data, want := range map[string]string{
-		"PK\x03\x04rest":                             "zip archive",
-		"\x04\x22\x4d\x18rest":                       "lz4",
-		strings.Repeat("\x00", tarMagicAt) + "ustar": "tar archive",
-		testfile.Read(t, "testdata/wide.xz"):         "limit of 128 MiB",
-		testfile.Read(t, "testdata/wide.zst"):        "limit of 128 MiB",
+		testfile.Read(t, "testdata/wide.xz"):  "limit of 128 MiB",
+		testfile.Read(t, "testdata/wide.zst"): "limit of 128 MiB",
 	} {
 		if _, err := read(data); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
