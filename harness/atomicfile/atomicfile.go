@@ -22,7 +22,12 @@ func Write(path string, data []byte) error {
 }
 
 // WriteFunc is [Write] for content that is too large to be held in memory. w is not buffered.
-func WriteFunc(path string, write func(w io.Writer) error) (err error) {
+func WriteFunc(path string, write func(w io.Writer) error) error {
+	return WritePerm(path, 0o644, write)
+}
+
+// WritePerm is [WriteFunc] for a file with the permissions perm. Only its owner can read the temporary file.
+func WritePerm(path string, perm fs.FileMode, write func(w io.Writer) error) (err error) {
 	defer func() {
 		if err != nil {
 			if at := new(fs.PathError); errors.As(err, &at) {
@@ -43,7 +48,7 @@ func WriteFunc(path string, write func(w io.Writer) error) (err error) {
 	}()
 	err = write(f)
 	if err == nil {
-		err = f.Chmod(0o644) // CreateTemp keeps others out
+		err = f.Chmod(perm) // CreateTemp keeps others out
 	}
 	if err == nil {
 		err = f.Sync()

@@ -229,11 +229,12 @@ func ReadFile(name string) (*Trace, error) {
 }
 
 // WriteFile atomically replaces the named file with t. After an error the file is unchanged.
+// Only its owner can read the new file, because a trace is as private as its log.
 func WriteFile(name string, t *Trace) error {
 	if err := t.Validate(); err != nil {
 		return fmt.Errorf("trace: not written: %w", err)
 	}
-	if err := atomicfile.WriteFunc(name, t.encode); err != nil {
+	if err := atomicfile.WritePerm(name, 0o600, t.encode); err != nil {
 		return fmt.Errorf("trace: %w", err)
 	}
 	return nil

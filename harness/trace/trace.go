@@ -16,8 +16,8 @@ type Trace struct {
 }
 
 // An Object is what a Read or a Write touches: the rows of Table that Key
-// describes ("aid=5": one column equal to one value), or all of them if Key is
-// empty. Two objects of one table whose keys name different columns may overlap.
+// describes ("aid=#5": one column equal to one numbered value), or all of them if Key
+// is empty. Two objects of one table whose keys name different columns may overlap.
 type Object struct{ Table, Key string }
 
 func (o Object) String() string {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -49,9 +50,18 @@ func TestImportToFileNamedDash(t *testing.T) {
 
 func TestImportKeepsTextInert(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "a.log")
-	testfile.Write(t, log, "2026-03-01 10:00:00.000 UTC [1] LOG:  statement: select * from t where a = '\x1b[2J\n\t0.1 1 tx9 commit'\n")
-	if out, _ := succeed(t, "import", log, "-dump"); !strings.Contains(out, `read t[a=\x1b[2J\n0.1 1 tx9 commit]`) {
+	testfile.Write(t, log, "2026-03-01 10:00:00.000 UTC [1] LOG:  statement: select * from \"\x1b[2J\n\t0.1 1 tx9 commit\"\n")
+	if out, _ := succeed(t, "import", log, "-dump"); !strings.Contains(out, `read \x1b[2J\n0.1 1 tx9 commit`) {
 		t.Errorf("%q", out)
+	}
+}
+
+func TestImportedTraceIsPrivate(t *testing.T) {
+	output := filepath.Join(t.TempDir(), "a.trace")
+	testfile.Write(t, output, "old")
+	succeed(t, "import", logs+"savepoint-error.csv", "-o", output)
+	if info, err := os.Stat(output); err != nil || runtime.GOOS != "windows" && info.Mode() != 0o600 {
+		t.Errorf("%v, %v", info, err)
 	}
 }
 

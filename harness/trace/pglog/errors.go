@@ -27,7 +27,7 @@ var (
 	ErrLimit = errors.New("exceeds the limit")
 )
 
-// An Error describes an error in a log and its position.
+// An Error describes an error in a log and its position. It never quotes the log, which may contain secrets.
 type Error struct {
 	Position
 	Err error
@@ -40,13 +40,4 @@ func (e *Error) Unwrap() error { return e.Err }
 
 func damaged(at Position, f logFormat, what string) error {
 	return &Error{at, fmt.Errorf("%w %s: %s; copy the log again, or delete this line", ErrDamaged, f, what)}
-}
-
-// excerpt quotes the start of a user's text for a message.
-func excerpt(text string) string {
-	const longest = 80
-	if len(text) > longest {
-		return fmt.Sprintf("%q…", text[:longest])
-	}
-	return fmt.Sprintf("%q", text)
 }

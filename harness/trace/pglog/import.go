@@ -63,9 +63,18 @@ func Import(files ...string) (*trace.Trace, *Report, error) { return Options{}.I
 // compression of each. Files of one server may come in any order; a session may continue from one
 // file to the next. An error in a file's content is returned as an [Error]. Only the trace is
 // held in memory. A long log passes through a temporary file in [os.TempDir], or through memory if
-// that file cannot be written.
+// that file cannot be written. The trace has a number in place of the value of each key, as in "id=#3".
 func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
-	return newImporter(storeMemory).importFiles(o, files)
+	t, report, err := newImporter(storeMemory).importFiles(o, files)
+	if err != nil {
+		return nil, nil, err
+	}
+	for i, object := range t.Objects {
+		if column, _, keyed := strings.Cut(object.Key, "="); keyed {
+			t.Objects[i].Key = column + "=#" + strconv.Itoa(i)
+		}
+	}
+	return t, report, nil
 }
 
 func (im *importer) importFiles(o Options, files []string) (t *trace.Trace, report *Report, err error) {
@@ -206,7 +215,7 @@ func (im *importer) add(e *entry, file *logFile) error {
 		return err
 	}
 	if translated(e) {
-		return &Error{e.pos, fmt.Errorf("%s: %w", excerpt(e.severity+": "+e.message[:min(len(e.message), 40)]), ErrTranslated)}
+		return &Error{e.pos, ErrTranslated}
 	}
 	im.report.Records++
 	hash := e.hash()

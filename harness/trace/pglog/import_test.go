@@ -124,14 +124,14 @@ func TestFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, report, err := Import(a, b)
+	got, report, err := importValues(Options{}, a, b)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !reflect.DeepEqual(got, want) || report.Files != 2 {
 		t.Error("the log in two files differs from the log in one")
 	}
-	swapped, _, err := Import(b, a)
+	swapped, _, err := importValues(Options{}, b, a)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -717,9 +717,9 @@ func TestBadFiles(t *testing.T) {
 		{"a foreign text", "He said \"no\" to\nme\n", ErrForeign, "f.csv:1:1: not a PostgreSQL csvlog"},
 		{"a line of another length", good + "x,y\n", ErrDamaged, "f.csv:4:3: damaged csvlog: 2 columns, the first line has 26"},
 		{"a bare quote", strings.Replace(good, "select 2", "select \"2", 1) + good, ErrDamaged, "f.csv:3:"},
-		{"no time", strings.Replace(good, "select 2", "", 1) + strings.Replace(good, "2023-", "", 1), ErrDamaged, "f.csv:4:1: damaged csvlog: \"11-14 22:13:20.000 UTC\" is not a time"},
+		{"no time", strings.Replace(good, "select 2", "", 1) + strings.Replace(good, "2023-", "", 1), ErrDamaged, "f.csv:4:1: damaged csvlog: invalid time"},
 		{"no number", strings.Replace(good, ",1.a,2,", ",1.a,two,", 1), ErrDamaged, "f.csv:3:"},
-		{"no session", strings.Replace(good, ",1.a,2,", ",hello,2,", 1), ErrDamaged, "\"hello\" is not a session"},
+		{"no session", strings.Replace(good, ",1.a,2,", ",hello,2,", 1), ErrDamaged, "invalid session"},
 		{"no statements", logOf(26, row{msg: "listening"}), ErrNoStatements, "log_statement = all"},
 		{"nothing", "", ErrNoStatements, "0 records"},
 	} {

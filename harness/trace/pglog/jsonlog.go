@@ -58,7 +58,7 @@ func (s *jsonSource) next() (entry, error) {
 	case !complete && s.entries == 1:
 		return entry{}, &Error{pos, fmt.Errorf("%w: the first line is not a JSON object with session_id and error_severity; %s", ErrForeign, otherService(s.line))}
 	case err != nil:
-		return entry{}, damaged(pos, jsonlog, err.Error())
+		return entry{}, damaged(pos, jsonlog, "invalid JSON, or a field of the wrong type")
 	case !complete:
 		return entry{}, damaged(pos, jsonlog, "no session_id or no error_severity")
 	}

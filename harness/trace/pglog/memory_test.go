@@ -81,7 +81,7 @@ func TestMemoryDoesNotFollowTheLog(t *testing.T) {
 // TestSpillingChangesNothing uses a store so small that every queue and sort needs the file.
 func TestSpillingChangesNothing(t *testing.T) {
 	for _, files := range [][]string{{"testdata/two-phase.csv", "testdata/connections.csv"}, {"testdata/rotated-2.log", "testdata/rotated-1.log"}} {
-		want, wantReport, err := Import(files...)
+		want, wantReport, err := importValues(Options{}, files...)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -121,7 +121,7 @@ func compilePrefix(setting, user, database string) (*prefix, error) {
 	var err error
 	// Users drop the space at the end of a setting.
 	if p.pattern, err = regexp.Compile(pattern + closing + " *" + fmt.Sprintf(severityPattern, strings.Join(severities, "|"))); err != nil {
-		return nil, fmt.Errorf("%w %s is too long", ErrPrefix, excerpt(setting))
+		return nil, fmt.Errorf("%w %.80q is too long", ErrPrefix, setting)
 	}
 	return p, nil
 }

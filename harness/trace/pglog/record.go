@@ -83,23 +83,23 @@ func newRecord(e *entry, f logFormat) (r record, clock reading, err error) {
 	r = record{pos: e.pos, state: states[e.tag], extra: e.extra, showsVxid: e.showsVxid, showsXid: e.showsXid, byPid: e.session == ""}
 	clock, ok := parseTime(e.time)
 	if !ok {
-		return r, clock, damaged(e.pos, f, excerpt(e.time)+" is not a time")
+		return r, clock, damaged(e.pos, f, "invalid time")
 	}
 	r.at = clock.at
 	if r.line, err = strconv.ParseUint(cmp.Or(e.line, "0"), 10, 63); err != nil {
-		return r, clock, damaged(e.pos, f, excerpt(e.line)+" is not a line number")
+		return r, clock, damaged(e.pos, f, "invalid line number")
 	}
 	if r.xid, err = strconv.ParseUint(cmp.Or(e.xid, "0"), 10, 64); err != nil {
-		return r, clock, damaged(e.pos, f, excerpt(e.xid)+" is not a transaction id")
+		return r, clock, damaged(e.pos, f, "invalid transaction id")
 	}
 	if (f != stderrLog || e.session != "") && !sessionID(e.session) {
-		return r, clock, damaged(e.pos, f, excerpt(e.session)+" is not a session")
+		return r, clock, damaged(e.pos, f, "invalid session")
 	}
 	if e.vxid != "" {
 		_, local, _ := strings.Cut(e.vxid, "/")
 		n, err := strconv.ParseUint(local, 10, 32)
 		if err != nil {
-			return r, clock, damaged(e.pos, f, excerpt(e.vxid)+" is not a virtual transaction id")
+			return r, clock, damaged(e.pos, f, "invalid virtual transaction id")
 		}
 		r.local = uint32(n)
 	}

@@ -90,7 +90,7 @@ func TestRecordedCases(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			tr, report, err := Import("testdata/" + name)
+			tr, report, err := importValues(Options{}, "testdata/"+name)
 			want.check(t, tr, report, err)
 			if err == nil && report.Count(LateStart) > 0 {
 				t.Error("every session begins in the log")

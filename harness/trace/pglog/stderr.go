@@ -54,7 +54,7 @@ func (s *stderrSource) checkGiven() error {
 			break
 		}
 		const remedy = "if a host adds text to each line, describe that in -prefix too, with %m for its time and %p for its process id"
-		return &Error{s.in.position(n, 1), fmt.Errorf("%w; it also does not match %s: %s", err, excerpt(string(bytes.TrimRight(line, "\r\n"))), remedy)}
+		return &Error{s.in.position(n, 1), fmt.Errorf("%w; it also does not match this line: %s", err, remedy)}
 	}
 	return err
 }
@@ -67,7 +67,6 @@ var (
 	someMessage   = regexp.MustCompile(`[A-Z]{3}:  `)
 	neededMessage = regexp.MustCompile(`LOG: +(\w{5}: )?(` + logwrap.SourcePosition + `)?(statement:|duration:|execute )|STATEMENT:  `)
 	verboseCode   = regexp.MustCompile(`^[0-9A-Z]{2}[0-9P][0-9A-Z][0-9]: `)
-	pgBouncerLine = regexp.MustCompile(`^\d{4}-.{18,32}\d\]? (LOG|WARNING) [^ :]`)
 )
 
 func (s *stderrSource) next() (entry, error) {
@@ -174,7 +173,7 @@ func (s *stderrSource) findMessage() error {
 			if message != "" {
 				return s.unknownPrefix(at, message)
 			}
-			return foreign(Position{s.in.name, 1, 1}, first)
+			return &Error{Position{s.in.name, 1, 1}, fmt.Errorf("%w; import a file from the server's log directory", ErrForeign)}
 		case err == io.EOF:
 			return err
 		case err != nil:
@@ -205,7 +204,7 @@ func (s *stderrSource) skipLine() {
 func (s *stderrSource) unknownPrefix(at Position, line string) error {
 	for i := 1; i < len(line); i++ {
 		if slices.ContainsFunc(s.prefixes, func(p *prefix) bool { return p.check(nil) == nil && p.pattern.MatchString(line[i:]) }) {
-			return &Error{at, fmt.Errorf("the text %s precedes the %w; remove it from every line or, if the server writes it, give the whole prefix with -prefix", excerpt(line[:i]), ErrPrefix)}
+			return &Error{at, fmt.Errorf("%d bytes of other text precede the %w; remove them from every line or, if the server writes them, give the whole prefix with -prefix", i, ErrPrefix)}
 		}
 	}
 	if severity, _, _ := strings.Cut(line, ":"); slices.Contains(severities, severity) {
@@ -217,14 +216,7 @@ func (s *stderrSource) unknownPrefix(at Position, line string) error {
 		}
 	}
 	if s.given {
-		return &Error{at, fmt.Errorf("%w %q does not match %s; give -prefix the setting that the server had when it wrote this line", ErrPrefix, s.prefixes[0].setting, excerpt(line))}
+		return &Error{at, fmt.Errorf("%w %q does not match this line; give -prefix the setting that the server had when it wrote the line", ErrPrefix, s.prefixes[0].setting)}
 	}
-	return &Error{at, fmt.Errorf("unknown %w in %s; give -prefix the output of SHOW log_line_prefix", ErrPrefix, excerpt(line))}
-}
-
-func foreign(at Position, first string) error {
-	if pgBouncerLine.MatchString(first) {
-		return &Error{at, fmt.Errorf("%w: this is PgBouncer's log, which has no statements; import the server's log", ErrForeign)}
-	}
-	return &Error{at, fmt.Errorf("%w: it starts with %s; import a file from the server's log directory", ErrForeign, excerpt(first))}
+	return &Error{at, fmt.Errorf("unknown %w in this line; give -prefix the output of SHOW log_line_prefix", ErrPrefix)}
 }

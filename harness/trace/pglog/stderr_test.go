@@ -7,12 +7,18 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/trace"
 	"xidlab/internal/test/testfile"
 )
 
+// importValues is Import without the numbering of keys, so that a test sees the values that were read.
+func importValues(o Options, files ...string) (*trace.Trace, *Report, error) {
+	return newImporter(storeMemory).importFiles(o, files)
+}
+
 func importWith(o Options, text string) (string, error) {
 	o.Stdin = strings.NewReader(text)
-	tr, _, err := o.Import("-")
+	tr, _, err := importValues(o, "-")
 	if err != nil {
 		return "", err
 	}
@@ -211,7 +217,7 @@ func TestRotationWithinDelayedLines(t *testing.T) {
 	joined := testfile.Read(t, older) + testfile.Read(t, newer)
 	want, _ := importWith(Options{}, joined)
 	for _, files := range [][]string{{older, newer}, {newer, older}} {
-		tr, report, err := Import(files...)
+		tr, report, err := importValues(Options{}, files...)
 		expectation{"13/4/10", []Kind{NoXids}, []string{want}}.check(t, tr, report, err)
 	}
 	if _, _, err := (Options{Stdin: strings.NewReader(joined)}).Import("-", newer); !errors.Is(err, ErrDamaged) {
@@ -225,7 +231,7 @@ func TestFilesThatShareLines(t *testing.T) {
 		want, _ := importWith(Options{}, text)
 		lines, older := strings.SplitAfter(text, "\n"), filepath.Join(t.TempDir(), name)
 		testfile.Write(t, older, strings.Join(lines[:4], ""))
-		tr, report, err := Options{Stdin: strings.NewReader(strings.Join(lines[2:], ""))}.Import("-", older)
+		tr, report, err := importValues(Options{Stdin: strings.NewReader(strings.Join(lines[2:], ""))}, "-", older)
 		if err != nil || brief(tr) != want || report.Count(SharedLines) != 2 {
 			t.Errorf("%s: %v, %+v", name, err, report)
 		}
@@ -233,7 +239,7 @@ func TestFilesThatShareLines(t *testing.T) {
 }
 
 func TestUserWithAtSign(t *testing.T) {
-	tr, _, err := Options{Prefix: "%m [%p] %q%u@%d %a "}.Import("testdata/user-at.log")
+	tr, _, err := importValues(Options{Prefix: "%m [%p] %q%u@%d %a "}, "testdata/user-at.log")
 	if err != nil || fmt.Sprint(tr.Objects) != "[users[id=1]]" || tr.Stats().Writes != 2 {
 		t.Errorf("%+v, %v", tr, err)
 	}
@@ -260,11 +266,11 @@ func TestRefusals(t *testing.T) {
 		{"", at + "[1] \xd1\xce\xce\xc1:  \xee\xef: begin\n", ErrTranslated, "lc_messages"},
 		{"", good + at + "[1] LOG:  instruction : begin\n", ErrTranslated, "lc_messages"},
 		{"", at + "[1] LOG:  \xca\xb8: begin\n", ErrTranslated, "lc_messages"},
-		{"", "Mar  1 10:00:00 db postgres[1]: [3-1] <x> LOG:  statement: select 1\n", ErrPrefix, `in "<x> LOG`},
-		{"", "db> " + good, ErrPrefix, `"db> " precedes`},
-		{"%m [%p] %u@%d ", "db> " + good, ErrPrefix, `"db> " precedes`},
+		{"", "Mar  1 10:00:00 db postgres[1]: [3-1] <x> LOG:  statement: select 1\n", ErrPrefix, "input:1:1: unknown log_line_prefix"},
+		{"", "db> " + good, ErrPrefix, "4 bytes of other text precede"},
+		{"%m [%p] %u@%d ", "db> " + good, ErrPrefix, "4 bytes of other text precede"},
 		{"", testfile.Read(t, "testdata/cron-only.log"), ErrNoStatements, "log_statement"},
-		{"", at + "[1] LOG listening on 127.0.0.1:6432\n", ErrForeign, "PgBouncer"},
+		{"", at + "[1] LOG listening on 127.0.0.1:6432\n", ErrForeign, "the server's log directory"},
 		{"", strings.ReplaceAll(good+good, "\n", "\r"), ErrDamaged, "CR alone"},
 		{"", good + "\x00\x00", ErrDamaged, "input:2:1: damaged log: it has a NUL byte"},
 		{"", `{"level":"info"}` + "\n", ErrForeign, "session_id"},

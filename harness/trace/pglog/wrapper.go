@@ -20,14 +20,10 @@ var directions = map[Order]logwrap.Direction{"": logwrap.Undecided, OldestFirst:
 
 // otherService is the remedy for JSON of an unknown form that starts with head.
 func otherService(head []byte) string {
-	const remedy = "for a log service that docs/traces.md does not list, extract the server's lines, oldest first, with jq -r"
-	switch path := logwrap.MessagePath(head); {
-	case bytes.Contains(head, []byte("PgAuditEntry")):
+	if bytes.Contains(head, []byte("PgAuditEntry")) {
 		return "the entries of pgaudit are not read; set log_statement = all, and export postgres.log"
-	case path != "":
-		return remedy + " " + format.Command([]string{path})
 	}
-	return remedy
+	return "for a log service that docs/traces.md does not list, extract the server's lines, oldest first, with jq -r"
 }
 
 // unwrap returns the text of in without a host's wrapper, or in itself if it has none.

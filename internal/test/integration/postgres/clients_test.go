@@ -137,7 +137,7 @@ func (c *client) probe() {
 	results, err := c.conn.Exec(c.t.Context(), "select current_setting('transaction_isolation'), count(*) from probe where id = "+id).ReadAll()
 	if c.ok(err) {
 		level := string(results[0].Rows[0][0])
-		c.probes["id="+id], c.serializable = level, level == "serializable"
+		c.probes["id"+id], c.serializable = level, level == "serializable"
 	}
 }
 

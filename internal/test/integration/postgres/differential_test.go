@@ -95,8 +95,7 @@ func TestAgainstServer(t *testing.T) {
 // compare imports a log and checks it against what the server and the clients saw.
 func (w *workload) compare(log string, want counts) *trace.Trace {
 	t, name := w.t, filepath.Base(log)
-	tr, report, err := pglog.Import(log)
-	must(t, err)
+	tr, report := importProbes(t, log)
 	st := tr.Stats()
 	if got := (counts{st.Commits + st.Allocated, st.Rollbacks, st.Draws + st.Allocated}); got != want {
 		t.Errorf("%s: the trace has %+v, the server %+v", name, got, want)
@@ -110,7 +109,7 @@ func (w *workload) compare(log string, want counts) *trace.Trace {
 			continue
 		}
 		o := tr.Objects[op.Object]
-		if level, ok := w.probes[o.Key]; ok && strings.HasSuffix(o.Table, "/probe") {
+		if level, ok := w.probes[keyColumn(o)]; ok && strings.HasSuffix(o.Table, "/probe") {
 			if probes++; level != levels[op.Tx].String() {
 				t.Errorf("%s: %v ran at %s, in the trace at %v", name, o, level, levels[op.Tx])
 			}

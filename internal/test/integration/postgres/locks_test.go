@@ -3,9 +3,13 @@
 package postgres
 
 import (
+	"bytes"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -41,14 +45,30 @@ func (o *lockOracle) observe(name string, pid uint32) string {
 	for _, row := range results[0].Rows {
 		c.tables = append(c.tables, string(row[0]))
 	}
-	key := fmt.Sprint("id=", len(o.cases))
-	o.cases[key] = c
-	return "select from probe where " + key
+	id := fmt.Sprint(len(o.cases))
+	o.cases["id"+id] = c
+	return "select from probe where id = " + id
+}
+
+var probeCondition = regexp.MustCompile(`from probe where id = (\d+)`)
+
+// importProbes imports a log in which "id = 7" has become "id7 =0", because a trace keeps only the column of a key.
+func importProbes(t *testing.T, log string) (*trace.Trace, *pglog.Report) {
+	text, err := os.ReadFile(log)
+	must(t, err)
+	text = probeCondition.ReplaceAll(text, []byte("from probe where id$1 =0"))
+	tr, report, err := pglog.Options{Stdin: bytes.NewReader(text)}.Import("-")
+	must(t, err)
+	return tr, report
+}
+
+func keyColumn(o trace.Object) string {
+	column, _, _ := strings.Cut(o.Key, "=")
+	return column
 }
 
 func (o *lockOracle) compare(log string) {
-	tr, report, err := pglog.Import(log)
-	must(o.t, err)
+	tr, report := importProbes(o.t, log)
 	used, found, wrong := map[uint32][]string{}, 0, 0
 	for _, op := range tr.Ops {
 		if op.Kind != trace.Read && op.Kind != trace.Write {
@@ -58,7 +78,7 @@ func (o *lockOracle) compare(log string) {
 		case "pg_catalog":
 		case "probe":
 			found++
-			got, want := slices.Compact(slices.Sorted(slices.Values(used[op.Tx]))), o.cases[object.Key]
+			got, want := slices.Compact(slices.Sorted(slices.Values(used[op.Tx]))), o.cases[keyColumn(object)]
 			if slices.Equal(got, want.tables) {
 				continue
 			}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/csv"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
@@ -167,9 +168,9 @@ func payloadSource(source, container string) string {
 func located(line int, err error) error {
 	switch err := err.(type) {
 	case *json.SyntaxError:
-		return &SyntaxError{line, err}
+		return &SyntaxError{line, errors.New("invalid JSON")} // err quotes the log
 	case *json.UnmarshalTypeError:
-		return &SyntaxError{line, fmt.Errorf("unexpected JSON %s for %s", err.Value, cmp.Or(err.Field, "a record"))}
+		return &SyntaxError{line, fmt.Errorf("unexpected type of JSON value for %s", cmp.Or(err.Field, "a record"))}
 	case *csv.ParseError:
 		return &SyntaxError{err.Line, err.Err}
 	}
