@@ -12,6 +12,7 @@ import (
 	"os/signal"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -59,18 +60,39 @@ func process(inv *base.Invocation) int {
 		interrupts = append(interrupts, syscall.SIGHUP)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), interrupts...)
-	// A second ^C ends the program at once. But go tool forwards the first, which then arrives twice.
-	context.AfterFunc(ctx, func() { time.AfterFunc(200*time.Millisecond, stop) })
+	watched, ended := &watchedContext{Context: ctx}, make(chan int, 2)
+	context.AfterFunc(ctx, func() {
+		// A second ^C ends the program at once. But go tool forwards the first, which then arrives twice.
+		time.Sleep(200 * time.Millisecond)
+		if stop(); !watched.seen.Load() {
+			fmt.Fprintln(inv.Log, "xbench: interrupted")
+			ended <- exit.Interrupted
+		}
+	})
+	run := func() int {
+		go func() { ended <- Execute(watched, inv) }()
+		return <-ended
+	}
 	if base.IsChild() {
-		code, err := base.AsChild(func() int { return Execute(ctx, inv) })
+		code, err := base.AsChild(run)
 		if err != nil {
 			fmt.Fprintln(inv.Log, "xbench:", err)
 			return exit.Environment
 		}
 		return code
 	}
-	return Execute(ctx, inv)
+	return run()
 }
+
+// A watchedContext records whether a command has ever looked at it. If so, the command ends by itself after a signal,
+// and keeps its results. Any other command only reads and computes, so the process does not wait for it.
+type watchedContext struct {
+	context.Context
+	seen atomic.Bool
+}
+
+func (c *watchedContext) Done() <-chan struct{} { c.seen.Store(true); return c.Context.Done() }
+func (c *watchedContext) Err() error            { c.seen.Store(true); return c.Context.Err() }
 
 // Execute runs the command and returns its exit code. On an error it writes one
 // line to stderr that says what is wrong, and what to do if that is not obvious.

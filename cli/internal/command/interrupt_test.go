@@ -8,9 +8,12 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
+
+	"golang.org/x/sys/unix"
 
 	"xidlab/cli/internal/command/exit"
 )
@@ -69,4 +72,31 @@ func interrupt(t *testing.T, sig syscall.Signal) {
 		t.Errorf("partial %v, %d rows; want some", r.Partial, len(r.Rows))
 	}
 	contains(t, stdout, "the run is incomplete")
+}
+
+// TestSignalEndsAReader: the file is a pipe that stays open, so each command is still reading at the signal.
+func TestSignalEndsAReader(t *testing.T) {
+	for _, args := range [][]string{{"compare", "pipe", "pipe"}, {"check", "-isolation", "pipe"}, {"run", "-trace", "pipe"}} {
+		t.Run(args[0], func(t *testing.T) {
+			t.Parallel()
+			self, err := os.Executable()
+			dir := t.TempDir()
+			if err := cmp.Or(err, unix.Mkfifo(filepath.Join(dir, "pipe"), 0o600)); err != nil {
+				t.Fatal(err)
+			}
+			cmd := exec.CommandContext(t.Context(), self, args...)
+			cmd.Dir, cmd.Env = dir, append(os.Environ(), asProgram+"=1")
+			if err := cmd.Start(); err != nil {
+				t.Fatal(err)
+			}
+			pipe, err := os.OpenFile(filepath.Join(dir, "pipe"), os.O_WRONLY, 0) // it waits for the reader
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer pipe.Close()
+			if err := cmp.Or(cmd.Process.Signal(syscall.SIGTERM), cmd.Wait()); cmd.ProcessState.ExitCode() != exit.Interrupted {
+				t.Error(err)
+			}
+		})
+	}
 }

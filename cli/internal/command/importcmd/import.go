@@ -77,6 +77,9 @@ EXIT CODES
 		}):
 			return exit.UsageError(fmt.Errorf("-o %s would replace an input log: give the trace another name", *output))
 		}
+		if *dump { // printing can block, so a signal must end the process
+			ctx = context.WithoutCancel(ctx)
+		}
 		defer saveMemory()()
 		ticker := time.NewTicker(importTick)
 		defer ticker.Stop()
