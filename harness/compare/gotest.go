@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"golang.org/x/perf/benchfmt"
+
+	"xidlab/internal/format/limit"
 )
 
 // Output is the parsed output of go test -bench.
@@ -63,11 +65,18 @@ func ParseOutput(text string) (*Output, error) {
 		return nil, errors.New("one JSON document, but go test -json writes an event on each line")
 	}
 	p := outputParser{Output: Output{config: map[string]keyHistory{}}, outerConfig: map[string]string{}}
+	if err := new(textSize).add(text); err != nil {
+		return nil, err
+	}
 	lines := logLines(text)
 	if err := p.checkPrefix(lines); err != nil {
 		return nil, err
 	}
+	var unwrapped textSize // an event of go test -json may hold many lines, or a part of one
 	for _, stream := range p.streams(lines) {
+		if err := unwrapped.add(stream.String()); err != nil {
+			return nil, err
+		}
 		for line := range strings.FieldsFuncSeq(stream.String(), isLineEnd) {
 			p.line(withoutEscapes(line))
 		}
@@ -80,6 +89,22 @@ func ParseOutput(text string) (*Output, error) {
 		return nil, fmt.Errorf("no benchmark results (%s)", p.problems[0])
 	}
 	return nil, errors.New("no benchmark results")
+}
+
+type textSize struct{ lines, words int64 }
+
+// add counts text, and returns an error if the sum exceeds a limit.
+func (s *textSize) add(text string) error {
+	for line := range strings.FieldsFuncSeq(text, isLineEnd) {
+		for range strings.FieldsSeq(line) {
+			s.words++
+		}
+		s.lines++
+		if err := cmp.Or(limit.Line.Check(int64(len(line))), limit.Lines.Check(s.lines), limit.Values.Check(s.words)); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func isLineEnd(r rune) bool { return r == '\n' || r == '\r' }

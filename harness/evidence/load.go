@@ -1,7 +1,7 @@
 package evidence
 
 import (
-	"encoding/json"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"os"
@@ -75,7 +75,7 @@ func decode(path string, raw []byte) (*result.Run, *File, error) {
 		return nil, nil, result.WrongSchema(path, h.Schema, Schema)
 	}
 	f := new(File)
-	if err := json.Unmarshal(raw, f); err != nil {
+	if err := json.Unmarshal(raw, f, textfile.JSON); err != nil {
 		return nil, nil, result.Damaged(path, err)
 	}
 	if err := f.check(); err != nil {

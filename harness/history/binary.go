@@ -41,7 +41,7 @@ const (
 	binaryVersion = 1
 
 	blockSize = 1 << 16 // bytes after which a block ends
-	maxBlock  = 1 << 28 // what a reader believes
+	maxBlock  = maxLine // what a reader believes
 )
 
 // Errors in a binary file; see [FormatError]. Test with [errors.Is].

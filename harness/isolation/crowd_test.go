@@ -65,7 +65,7 @@ func TestCrowdOfLevels(t *testing.T) {
 		}
 	}
 	// A cycle of weak transactions does not hide one of strong ones.
-	v := check(t, parse(t, skew+strings.NewReplacer("T1", "T3 serializable", "T2", "T4 serializable", "x", "u", "y", "v").Replace(skew)))
+	v := check(t, parse(t, strings.NewReplacer("T1", "T1 read-committed", "T2", "T2 read-committed").Replace(skew)+strings.NewReplacer("T1", "T3 serializable", "T2", "T4 serializable", "x", "u", "y", "v").Replace(skew)))
 	if got := names(v.Forbidden(false)); got != "G2-item" || names(v.Anomalies) != "G2-item; G2-item" {
 		t.Errorf("%q is forbidden of %q", got, names(v.Anomalies))
 	}

@@ -27,7 +27,7 @@
 //
 //	xidlab isolation 1
 //	title write skew on call
-//	level snapshot-isolation        of the transactions that follow; read-committed if not given
+//	level snapshot-isolation        of the transactions that follow; serializable if not given
 //
 //	# A comment.
 //	T1 process 1 at 0 40: read alice 1, read bob 2, write alice 11 over 1

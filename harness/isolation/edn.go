@@ -6,6 +6,8 @@ import (
 	"io"
 	"strconv"
 	"strings"
+
+	"xidlab/internal/format/limit"
 )
 
 // A token is a scalar, or the start or end of a collection. Tags are dropped.
@@ -53,9 +55,7 @@ type lexer struct {
 	open     []collection
 	discards int // "#_" whose values are being read
 	text     []byte
-
-	record     position // where the current record starts
-	recordSize int      // its bytes before buf; negative if it starts in buf
+	size     recordCount
 }
 
 // A collection is one that has been opened and not closed.
@@ -69,7 +69,7 @@ type collection struct {
 type readError struct{ error }
 
 func newLexer(file string, r io.Reader) *lexer {
-	return &lexer{file: file, r: r, buf: make([]byte, 0, 1<<15), position: position{1, 1}, record: position{1, 1}}
+	return &lexer{file: file, r: limit.Bytes.Reader(r), buf: make([]byte, 0, 1<<15), position: position{1, 1}}
 }
 
 func (l *lexer) errorAt(at position, what string) *SyntaxError {
@@ -77,9 +77,6 @@ func (l *lexer) errorAt(at position, what string) *SyntaxError {
 }
 
 func (l *lexer) fail(at position, what string) { panic(l.errorAt(at, what)) }
-
-// startRecord restarts the count of bytes that maxRecord limits.
-func (l *lexer) startRecord() { l.record, l.recordSize = l.position, -l.at }
 
 const eof = -1
 
@@ -91,9 +88,6 @@ func (l *lexer) peek() int {
 }
 
 func (l *lexer) fill() int {
-	if l.recordSize += len(l.buf); l.recordSize > maxRecord {
-		l.fail(l.record, fmt.Sprintf("an operation exceeds the limit of %d MiB; check for a missing bracket or quote", maxRecord>>20))
-	}
 	l.buf, l.at = l.buf[:0], 0
 	if l.eof {
 		return eof

@@ -40,11 +40,9 @@ func ReadEDN(file string, r io.Reader) (h *History, err error) {
 	j := &jepsen{lexer: newLexer(file, r), h: &History{}, invoked: map[int32]*operation{}}
 	j.values = newValueReader(j.lexer, j.h)
 	for {
-		j.startRecord()
 		outside := len(j.open) == 0
 		switch t := j.next(); {
 		case t.kind == tokenMap:
-			j.record = t.position
 			j.add(j.operation(t.position))
 		case t.kind == tokenEnd && outside:
 			j.finish()
@@ -108,6 +106,7 @@ const (
 // operation reads the rest of a map.
 func (j *jepsen) operation(at position) *operation {
 	j.ops++
+	j.size.add(j.file)
 	o := &operation{position: at, stamp: stamp{ordinal: j.ops}, value: txnValue{null: true}}
 	for first := j.ops == 1; ; first = false {
 		key := j.next()

@@ -110,6 +110,7 @@ func (r *valueReader) microOp(start token, v *txnValue) *SyntaxError {
 	if key.kind.collection() {
 		return r.errorAt(key.position, "expected a key: a number, a keyword or a string")
 	}
+	r.size.add(r.file)
 	o.Key = r.key(key)
 	arg, depth := r.next(), len(r.open)
 	if arg.kind.collection() {
@@ -175,6 +176,7 @@ func (r *valueReader) version(t token) int64 {
 		if r.h.Values == nil {
 			r.h.Values = map[int64]string{}
 		}
+		r.size.add(r.file)
 		n = firstNamed + int64(len(r.named))
 		r.named[name], r.h.Values[n] = n, name
 	}

@@ -8,7 +8,7 @@ import (
 // TestJudge: outcomes that depend on what a file records, with their reasons.
 func TestJudge(t *testing.T) {
 	const (
-		text        = textMagic + "\n"
+		text        = textMagic + "\nlevel read-committed\n"
 		missesWrite = `{:type :ok, :process 1, :index 1, :value [[:w :x 1]]} {:type :ok, :process 1, :index 2, :value [[:r :x nil]]}`
 		deleted     = "T1: write s/a 1, write x 1\nT2 unknown: delete s/a 2, write y 1\nT3: read x 1, scan s {}"
 		blind       = "T1 serializable: write x 1, write y 1\nT2: write x 2, write y 2\n"

@@ -6,6 +6,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"xidlab/internal/format/limit"
 )
 
 // An endless reader repeats a text, and counts the bytes that it has returned.
@@ -23,6 +25,9 @@ func (e *endless) Read(p []byte) (int, error) {
 // TestLimits: endless input is refused after little more than the limit.
 func TestLimits(t *testing.T) {
 	const slack = 1 << 17
+	defer func(old limit.Limit) { limit.Bytes = old }(limit.Bytes)
+	const most = 1 << 20
+	limit.Bytes = limit.Limit{Most: most}
 	for _, c := range []struct {
 		start, repeated, want string
 		most                  int
@@ -31,8 +36,8 @@ func TestLimits(t *testing.T) {
 		{"{:error ", "[", "nested deeper than the limit of 1000", 0},
 		{`{"error":`, `{"a":`, "nested deeper than the limit of 1000", 0},
 		{"", "#_", "nested deeper than the limit of 1000", 0},
-		{"[{:type :ok}\n{:error", " ", "f:2:1: an operation exceeds the limit of 64 MiB", maxRecord},
-		{textMagic + "\nT1:", " ", "f:2:1: a line exceeds the limit of 64 MiB", maxRecord},
+		{"[{:type :ok}\n{:error", " ", "exceeds the limit of 1048576", most},
+		{textMagic + "\nT1:", " ", "exceeds the limit of 1048576", most},
 	} {
 		rest := &endless{block: bytes.Repeat([]byte(c.repeated), 1<<14)}
 		_, err := Read("f", io.MultiReader(strings.NewReader(c.start), rest))

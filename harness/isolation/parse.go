@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"xidlab/internal/format/limit"
 )
 
 // A SyntaxError describes an error in a history file, and its position.
@@ -23,18 +25,13 @@ func (e *SyntaxError) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.File, e.Line, e.Column, e.What)
 }
 
-// Limits of the readers.
-const (
-	maxRecord = 1 << 26 // bytes of a line of the text form, or of one of Jepsen's operations
-	maxDepth  = 1000    // collections inside each other
-)
+const maxDepth = 1000 // collections inside each other
 
 const notHistory = "expected %q in the first line, or a Jepsen history in EDN or JSON"
 
 // Read reads a history in the text form or in Jepsen's EDN or JSON (see ReadEDN); file is the
 // name used in errors. Errors in the contents are of type *SyntaxError. A returned history is
-// valid. A line of text or a Jepsen operation may have up to 64 MiB, and values may be nested
-// 1000 deep.
+// valid. docs/limits.md lists the limits on its size.
 func Read(file string, r io.Reader) (*History, error) {
 	b := bufio.NewReaderSize(r, 1<<16)
 	head, err := b.Peek(b.Size())
@@ -64,23 +61,26 @@ type textReader struct {
 	lines  []int // of transactions
 	keys   map[Key]uint32
 	scopes map[string]uint32
+	scans  map[uint32]int64 // by Key.Scope
 	places []linePlace
 	ints   []int64 // of the elements of all lists, in chunks
+	size   recordCount
 }
 
 // linePlace is where an operation stands.
 type linePlace struct{ txn, op, line, column int }
 
 func readText(file string, r io.Reader) (h *History, err error) {
-	t := &textReader{h: &History{}, file: file, keys: map[Key]uint32{}, scopes: map[string]uint32{}}
+	t := &textReader{h: &History{}, file: file, level: Serializable, keys: map[Key]uint32{}, scopes: map[string]uint32{}, scans: map[uint32]int64{}}
 	defer recoverRead(&err)
-	lines := bufio.NewScanner(r)
-	lines.Buffer(nil, maxRecord)
-	lines.Split(scanLinesOnce())
+	text, err := io.ReadAll(limit.Bytes.Reader(r))
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", file, err)
+	}
 	first := true
-	for lines.Scan() {
+	for line := range strings.Lines(string(text)) {
 		t.line++
-		t.s, t.at = lines.Text(), 0
+		t.s, t.at = strings.TrimSuffix(line, "\n"), 0
 		if i := comment(t.s); i >= 0 {
 			t.s = t.s[:i]
 		}
@@ -101,15 +101,16 @@ func readText(file string, r io.Reader) (h *History, err error) {
 			t.head()
 		}
 	}
-	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
-		t.line++
-		t.fail(0, "a line exceeds the limit of %d MiB; continue the transaction on indented lines", maxRecord>>20)
-	} else if err != nil {
-		return nil, fmt.Errorf("read %s: %w", file, err)
-	}
 	if first {
 		t.line, t.at = max(t.line, 1), 0
 		t.fail(0, notHistory, textMagic)
+	}
+	var scanned int64 // a scan also reads the keys that it does not list
+	for _, k := range t.h.Keys {
+		scanned += t.scans[k.Scope]
+	}
+	if err := limit.Scanned.Check(scanned); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	if _, wrong := newIndex(t.h); wrong != nil {
 		t.invalid(wrong)
@@ -117,17 +118,13 @@ func readText(file string, r io.Reader) (h *History, err error) {
 	return t.h, nil
 }
 
-// scanLinesOnce is bufio.ScanLines in linear time: that one searches a long line from its start
-// after every read.
-func scanLinesOnce() bufio.SplitFunc {
-	searched := 0
-	return func(data []byte, atEOF bool) (int, []byte, error) {
-		if !atEOF && bytes.IndexByte(data[searched:], '\n') < 0 {
-			searched = len(data)
-			return 0, nil, nil
-		}
-		searched = 0
-		return bufio.ScanLines(data, atEOF)
+// A recordCount counts what takes most of the memory of a history and of its check.
+type recordCount int64
+
+func (n *recordCount) add(file string) {
+	*n++
+	if err := limit.Transactions.Check(int64(*n)); err != nil {
+		panic(readError{fmt.Errorf("%s: %w", file, err)})
 	}
 }
 
@@ -193,6 +190,7 @@ func (t *textReader) head() {
 		t.end()
 		return
 	}
+	t.size.add(t.file)
 	t.lines = append(t.lines, t.line)
 	t.h.Txns = append(t.h.Txns, Txn{Name: name, Level: t.level})
 	tx := &t.h.Txns[len(t.h.Txns)-1]
@@ -250,6 +248,7 @@ func (t *textReader) ops(tx *Txn) {
 			t.fail(at, `expected "," or the end of the line`)
 		}
 		first = false
+		t.size.add(t.file)
 		t.places = append(t.places, linePlace{len(t.h.Txns) - 1, len(tx.Ops), t.line, at + 1})
 		tx.Ops = append(tx.Ops, t.op())
 	}
@@ -266,8 +265,10 @@ func (t *textReader) op() (o Op) {
 	if o.Kind == Scan {
 		scope, last := t.path("a scope")
 		o.Key = t.scope(scope + last)
+		t.scans[o.Key+1]++
 		t.token('{')
 		for t.space(); !t.is('}'); t.space() {
+			t.size.add(t.file)
 			s := Seen{Key: t.key(o.Key+1, t.name("the name of a key, or }"))}
 			t.token('=')
 			t.space()

@@ -1,8 +1,9 @@
 package result
 
 import (
+	"bytes"
 	"cmp"
-	"encoding/json"
+	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"unicode"
 
+	"xidlab/internal/format/limit"
 	"xidlab/internal/textfile"
 )
 
@@ -37,13 +39,13 @@ func Load(path string) (*Run, error) {
 
 // ReadFile returns the text of a result file, which may be compressed with gzip, bzip2, zstd or xz.
 func ReadFile(path string) ([]byte, error) {
-	content, err := os.ReadFile(path)
-	if err != nil {
+	text, err := textfile.ReadFile(path, limit.Bytes)
+	count := func(s string) int64 { return int64(bytes.Count(text, []byte(s))) }
+	err = cmp.Or(err, limit.Objects.Check(count("{")+count("null")), limit.Values.Check(count(",")))
+	switch _, unread := errors.AsType[*fs.PathError](err); {
+	case unread:
 		return nil, fmt.Errorf("read results: %w", err)
-	}
-	text, err := textfile.Decode(content)
-	switch {
-	case errors.Is(err, textfile.ErrTooLarge):
+	case errors.Is(err, limit.ErrExceeded):
 		return nil, fmt.Errorf("read results: %s: %w", path, err)
 	case err != nil:
 		return nil, Damaged(path, err)
@@ -84,7 +86,7 @@ func Decode(path string, raw []byte) (*Run, error) {
 		Run
 		Kind string `json:"kind"`
 	}
-	invalid := json.Unmarshal(raw, &file)
+	invalid := json.Unmarshal(raw, &file, textfile.JSON)
 	h := Header{Schema: file.Schema, Kind: file.Kind}
 	if invalid != nil || h.Schema == 0 { // the header tells a foreign file from a damaged one
 		var err error

@@ -13,6 +13,7 @@ import (
 
 	"xidlab/harness/atomicfile"
 	"xidlab/harness/internal/wire"
+	"xidlab/internal/format/limit"
 )
 
 // The file format, version 1. All integers are unsigned varints of
@@ -57,7 +58,7 @@ var (
 type FormatError struct {
 	File   string
 	Offset int64 // position in the file, in bytes
-	Err    error // is or wraps ErrNotTrace, ErrVersion, ErrTruncated or ErrCorrupt
+	Err    error // is or wraps ErrNotTrace, ErrVersion, ErrTruncated or ErrCorrupt, unless the trace is too large
 }
 
 func (e *FormatError) Error() string {
@@ -159,8 +160,11 @@ func Decode(name string, data []byte) (*Trace, error) {
 	if binary.LittleEndian.Uint32(data[end:]) != crc32.Checksum(data[:end], castagnoli) {
 		return fail(end, fmt.Errorf("wrong checksum: %w", ErrCorrupt))
 	}
-	d := decoder{wire.Decoder{Data: data[:end], At: headerSize}}
+	d := decoder{Decoder: wire.Decoder{Data: data[:end], At: headerSize}}
 	t := d.trace()
+	if err := limit.TraceRecords.Check(d.records); err != nil {
+		return fail(d.At, err)
+	}
 	if d.Bad {
 		return fail(d.At, ErrCorrupt)
 	}
@@ -174,21 +178,31 @@ func Decode(name string, data []byte) (*Trace, error) {
 }
 
 // A decoder reads the body.
-type decoder struct{ wire.Decoder }
+type decoder struct {
+	wire.Decoder
+	records int64
+}
+
+// count reads a number of records of at least size bytes each. Beyond the limit, it returns 0.
+func (d *decoder) count(size int) int {
+	n := d.Count(size)
+	if d.records += int64(n); limit.TraceRecords.Check(d.records) != nil {
+		return 0
+	}
+	return n
+}
 
 func (d *decoder) trace() *Trace {
 	t := &Trace{Source: d.Text(), Start: time.Unix(0, d.Varint()).UTC()}
-	// Every element takes at least as many bytes as count is told, so what is
-	// allocated here is in proportion to the file.
-	t.Sessions = make([]string, d.Count(1))
+	t.Sessions = make([]string, d.count(1))
 	for i := range t.Sessions {
 		t.Sessions[i] = d.Text()
 	}
-	t.Objects = make([]Object, d.Count(2))
+	t.Objects = make([]Object, d.count(2))
 	for i := range t.Objects {
 		t.Objects[i] = Object{d.Text(), d.Text()}
 	}
-	t.Ops = make([]Op, d.Count(3))
+	t.Ops = make([]Op, d.count(3))
 	current := make([]uint32, len(t.Sessions)) // the transaction of each session
 	now, next := uint64(0), uint32(0)
 	for i := range t.Ops {
@@ -221,15 +235,19 @@ func (d *decoder) trace() *Trace {
 
 // ReadFile reads a trace file. An error in its contents is a [FormatError].
 func ReadFile(name string) (*Trace, error) {
-	data, err := os.ReadFile(name)
+	f, err := os.Open(name)
 	if err != nil {
 		return nil, fmt.Errorf("trace: %w", err)
+	}
+	defer f.Close()
+	data, err := io.ReadAll(limit.Bytes.Reader(f))
+	if err != nil {
+		return nil, fmt.Errorf("trace %s: %w", name, err)
 	}
 	return Decode(name, data)
 }
 
-// WriteFile atomically replaces the named file with t. After an error the file is unchanged.
-// Only its owner can read the new file, because a trace is as private as its log.
+// WriteFile atomically replaces the named file with t, which only its owner can read. After an error it is unchanged.
 func WriteFile(name string, t *Trace) error {
 	if err := t.Validate(); err != nil {
 		return fmt.Errorf("trace: not written: %w", err)

@@ -1,13 +1,15 @@
 package textfile
 
 import (
-	"bytes"
-	"errors"
-	"fmt"
+	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"xidlab/internal/format/limit"
 )
 
 // Extensions are those of the compressed formats that [NewReader] reads.
@@ -32,25 +34,21 @@ func TrimSuffix(name, ext string) string {
 	return name
 }
 
-// maxExpansion limits the memory that a small file can take.
-const maxExpansion = 256 << 20
+// JSON decodes like encoding/json, but stops at the first error. Otherwise each 0 of "rows":[0,0,…] would take
+// the memory of an object.
+var JSON = jsonv2.JoinOptions(json.DefaultOptionsV1(), json.ReportErrorsWithLegacySemantics(false))
 
-// ErrTooLarge is wrapped by the error of [Decode] for a file that may be intact.
-var ErrTooLarge = errors.New("it expands")
-
-// Decode returns the text in the content of a file.
-func Decode(content []byte) ([]byte, error) { return decode(content, maxExpansion) }
-
-func decode(content []byte, expansion int) ([]byte, error) {
-	r, err := NewReader(bytes.NewReader(content))
+// ReadFile returns the text in a file, of at most size bytes.
+func ReadFile(name string, size limit.Limit) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	r, err := NewReader(f)
 	if err != nil {
 		return nil, err
 	}
 	defer r.Close()
-	limit := 2*len(content) + expansion // UTF-16 may grow by half
-	text, err := io.ReadAll(io.LimitReader(r, int64(limit)+1))
-	if len(text) > limit {
-		return nil, fmt.Errorf("%w by more than %d MiB: decompress it first", ErrTooLarge, expansion>>20)
-	}
-	return text, err
+	return io.ReadAll(size.Reader(r))
 }

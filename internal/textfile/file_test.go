@@ -1,27 +1,36 @@
 package textfile
 
 import (
-	"bytes"
-	"compress/gzip"
+	"encoding/json/v2"
 	"errors"
+	"path/filepath"
 	"testing"
+
+	"xidlab/internal/format/limit"
+	"xidlab/internal/test/testfile"
 )
 
-func TestDecodeLimitsOnlyExpansion(t *testing.T) {
-	const expansion = 1000
-	text := bytes.Repeat([]byte("x"), 10*expansion)
-	var packed bytes.Buffer
-	w := gzip.NewWriter(&packed)
-	if _, err := w.Write(text); errors.Join(err, w.Close()) != nil {
-		t.Fatal("the sample was not compressed")
+func TestReadFileLimitsTheText(t *testing.T) {
+	text, err := ReadFile(compressed[0], limit.Bytes)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if got, err := decode(text, expansion); err != nil || !bytes.Equal(got, text) {
-		t.Errorf("plain text: %d bytes, %v", len(got), err)
+	plain := filepath.Join(t.TempDir(), "lines")
+	testfile.Write(t, plain, string(text))
+	for _, name := range append([]string{plain}, compressed...) {
+		if got, err := ReadFile(name, limit.Limit{Most: int64(len(text))}); err != nil || string(got) != string(text) {
+			t.Errorf("%s, at the limit: %d bytes, %v", name, len(got), err)
+		}
+		_, err := ReadFile(name, limit.Limit{Most: int64(len(text)) - 1})
+		if !errors.Is(err, limit.ErrExceeded) {
+			t.Errorf("%s, above the limit: %v", name, err)
+		}
 	}
-	if got, err := decode(packed.Bytes(), len(text)); err != nil || !bytes.Equal(got, text) {
-		t.Errorf("within the limit: %d bytes, %v", len(got), err)
-	}
-	if _, err := decode(packed.Bytes(), expansion); !errors.Is(err, ErrTooLarge) {
-		t.Errorf("above the limit: %v", err)
+}
+
+func TestJSONStopsAtTheFirstError(t *testing.T) {
+	var rows []struct{}
+	if err := json.Unmarshal([]byte("[0,0,0]"), &rows, JSON); err == nil || len(rows) > 1 {
+		t.Errorf("%d rows, %v", len(rows), err)
 	}
 }

@@ -165,3 +165,19 @@ func TestCheckIsolation(t *testing.T) {
 		t.Errorf("exit code %d:\n%s", code, stdout)
 	}
 }
+
+func TestHistoryWithoutLevelIsSerializable(t *testing.T) {
+	dir := inDir(t, map[string]string{"lost.txt": "xidlab isolation 1\nT1: read x initial, write x 1\nT2: read x initial, write x 2\n"})
+	if code, out, _ := command(t, "check", "-isolation", "-o", dir, filepath.Join(dir, "lost.txt")); code != exit.Failed || !strings.Contains(out, "(serializable)") {
+		t.Errorf("exit code %d: %s", code, out)
+	}
+}
+
+func TestJepsenHistoryNeedsTheFlag(t *testing.T) {
+	dir := inDir(t, map[string]string{"h.edn.gz": gzipped(t, "{:type :ok}")})
+	for _, file := range []string{literature + "elle.edn", jepsen + "history.json", filepath.Join(dir, "h.edn.gz")} {
+		if code, _, log := command(t, "check", file); code != exit.Usage || !strings.Contains(log, "add -isolation") {
+			t.Errorf("%s: exit code %d: %s", file, code, log)
+		}
+	}
+}

@@ -61,8 +61,8 @@ func TestIsolationVerdictNamesItsLevel(t *testing.T) {
 	testfile.Write(t, "lost.txt",
 		"xidlab isolation 1\nA: write k 1 over initial\nB: read k 1, write k 2\nC: read k 1, write k 3\n")
 	expect := withRivals(t)
-	expect("check -isolation lost.txt", exit.OK, "PASS: the isolation level holds in 1 file (read-committed)")
-	expect("check -isolation -level serializable lost.txt", exit.Failed,
+	expect("check -isolation -level read-committed lost.txt", exit.OK, "PASS: the isolation level holds in 1 file (read-committed)")
+	expect("check -isolation lost.txt", exit.Failed,
 		"FAIL: contract violation in lost.txt (serializable)")
 }
 

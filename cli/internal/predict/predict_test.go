@@ -15,6 +15,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/format/limit"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/test/testfile"
@@ -42,7 +43,7 @@ func TestProfiles(t *testing.T) {
 		"text follows":       good + good,
 		`"holds"`:            strings.Replace(good, `"hold"`, `"holds"`, 1),
 		"control characters": strings.Replace(good, `"xeon"`, `"\u001b[2J"`, 1),
-		"larger than":        strings.Repeat(" ", maxProfileSize) + good,
+		"exceeds the limit":  strings.Repeat(" ", int(limit.SmallBytes.Most)) + good,
 		`no "name"`:          "{}",
 	} {
 		file := filepath.Join(t.TempDir(), "p.json")

@@ -8,12 +8,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 	"unicode"
 
+	"xidlab/internal/format/limit"
 	"xidlab/internal/machine"
+	"xidlab/internal/textfile"
 )
 
 //go:embed profiles/*.json
@@ -31,15 +32,12 @@ func Profiles() (names []string) {
 	return names
 }
 
-// maxProfileSize keeps a wrong file from being read whole.
-const maxProfileSize = 1 << 16
-
 // LoadProfile returns the built-in profile of that name, or else reads the file.
 func LoadProfile(name string) (machine.Profile, error) {
 	data, err := profiles.ReadFile("profiles/" + name + ".json")
 	own := err != nil
 	if own {
-		data, err = readStart(name)
+		data, err = textfile.ReadFile(name, limit.SmallBytes)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		return machine.Profile{}, fmt.Errorf("there is no machine or file %q: choose from %s, or name a profile", name, strings.Join(Profiles(), ", "))
@@ -57,20 +55,8 @@ func LoadProfile(name string) (machine.Profile, error) {
 	return p, nil
 }
 
-func readStart(name string) ([]byte, error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, maxProfileSize+1))
-}
-
 func decodeProfile(data []byte) (p machine.Profile, err error) {
-	if len(data) > maxProfileSize {
-		return p, fmt.Errorf("it is larger than %d bytes", maxProfileSize)
-	}
-	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(data, []byte("\uFEFF"))))
+	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
 	switch err := d.Decode(&p); {
 	case err == io.EOF:

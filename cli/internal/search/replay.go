@@ -16,7 +16,9 @@ import (
 	"xidlab/harness/atomicfile"
 	"xidlab/harness/explore"
 	"xidlab/internal/format"
+	"xidlab/internal/format/limit"
 	"xidlab/internal/sched"
+	"xidlab/internal/textfile"
 	"xidlab/variants"
 )
 
@@ -60,7 +62,7 @@ func (fs *Failures) write(f *failure) {
 
 // Replay runs the schedule in a violation file again.
 func Replay(ctx context.Context, name, command string, list []variants.Variant) (r *explore.Report, err error) {
-	text, err := os.ReadFile(name)
+	text, err := textfile.ReadFile(name, limit.SmallBytes)
 	if err != nil {
 		return nil, err
 	}

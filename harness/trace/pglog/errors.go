@@ -22,8 +22,7 @@ var (
 	ErrPrefix = errors.New("log_line_prefix")
 	// ErrTranslated means that the server's messages are not in English.
 	ErrTranslated = errors.New("the messages are translated; record the log with lc_messages = 'C'")
-	// ErrLimit means that a record exceeds [Options].MaxRecord or [MaxNesting], or that the trace
-	// exceeds [Options].MaxMemory.
+	// ErrLimit means that a record or the trace exceeds a limit, such as [Options].MaxRecord or [Options].MaxMemory.
 	ErrLimit = errors.New("exceeds the limit")
 )
 

@@ -26,6 +26,7 @@ const (
 	// MaxNesting limits the depth of parentheses in a statement. The server's parser
 	// stops at 10,000.
 	MaxNesting = 100_000
+	mostParts  = 1_000_000 // statements of a message, and names or FROM items of a statement
 )
 
 // Options say how to read logs. The zero value is valid.
@@ -128,7 +129,6 @@ type importer struct {
 	databases []string // by number; 0 is unknown
 	database  map[string]uint32
 	labelled  Position // of the first message that may be a translated statement
-	audited   Position // of the first message of pgaudit
 	seq       int
 
 	firstServer string
@@ -307,8 +307,6 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	case slices.ContainsFunc(im.files, func(f *logFile) bool { return f.hasStatements }):
 	case im.labelled.File != "":
 		return nil, nil, &Error{im.labelled, fmt.Errorf("no statements in English: %w", ErrTranslated)}
-	case im.audited.File != "":
-		return nil, nil, &Error{im.audited, fmt.Errorf("the messages of pgaudit are not read, so there are %w", ErrNoStatements)}
 	default:
 		return nil, nil, fmt.Errorf("%d records: %w", im.report.Records, ErrNoStatements)
 	}

@@ -61,6 +61,9 @@ func TestLimitsAreExact(t *testing.T) {
 			}
 		}
 	}
+	if _, err := importWith(Options{}, starts[stderrLog]+strings.Repeat("end;", mostParts+1)+"\n"); !errors.Is(err, ErrLimit) {
+		t.Errorf("too many statements: %v", err)
+	}
 	nested := func(depth int) (string, error) {
 		return importWith(Options{}, starts[stderrLog]+"select * from t where "+strings.Repeat("(", depth)+"a = 1"+strings.Repeat(")", depth)+"\n")
 	}

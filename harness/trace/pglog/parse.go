@@ -17,7 +17,10 @@ func (im *importer) parse(r *record, sql, detail string, p *process) (note Kind,
 		source = ""
 	}
 	sp := splitter{lexer: lexer{s: sql}}
-	for text := sp.statement(); text != ""; text = sp.statement() {
+	for n, text := 1, sp.statement(); text != ""; n, text = n+1, sp.statement() {
+		if n > mostParts {
+			return "", &Error{r.pos, fmt.Errorf("the message %w of %d statements; delete it from the log", ErrLimit, mostParts)}
+		}
 		lx := lexer{s: text}
 		if name, body := preparation(text); body != "" {
 			p.prepare(name, body)

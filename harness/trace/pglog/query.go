@@ -32,6 +32,7 @@ type parser struct {
 	unqualified map[string][]int // indexes of the items that may name a CTE, in order
 	targets     []string         // of INSERT, UPDATE, DELETE and MERGE
 
+	names      int    // that have been read
 	statements int    // at any depth
 	where      string // the last WHERE condition
 	renamed    bool   // an alias renames columns
@@ -135,7 +136,7 @@ func (p *parser) fail() {
 // name reads an identifier, shortened as the server does.
 func (p *parser) name() string {
 	const longest = 63
-	if !p.t.name() {
+	if p.names++; !p.t.name() || p.names > mostParts {
 		p.fail()
 	}
 	name := p.advance().text

@@ -100,7 +100,9 @@ func (p *parser) addWithAlias(item fromItem) {
 		item.alias = p.name()
 	}
 	p.renamed = p.skipList() || p.renamed
-	p.items = append(p.items, item)
+	if p.items = append(p.items, item); len(p.items) > mostParts {
+		p.fail()
+	}
 }
 
 // subqueryOrJoin reads parentheses in a FROM list. For a join it returns nil, and the

@@ -207,9 +207,6 @@ func (im *importer) statement(r *record, message string, e *entry, p *process) (
 		im.packer.packAction(r, action{tag: "<FASTPATH>", note: OpaqueBody})
 		return "", nil
 	}
-	if im.audited.File == "" && strings.HasPrefix(message, "AUDIT: ") {
-		im.audited = r.pos
-	}
 	if im.labelled.File == "" && !r.atEnd && labelledStatement.MatchString(message[:min(len(message), 100)]) {
 		im.labelled = r.pos
 	}

@@ -18,13 +18,7 @@ import (
 
 var directions = map[Order]logwrap.Direction{"": logwrap.Undecided, OldestFirst: logwrap.OldestFirst, NewestFirst: logwrap.NewestFirst}
 
-// otherService is the remedy for JSON of an unknown form that starts with head.
-func otherService(head []byte) string {
-	if bytes.Contains(head, []byte("PgAuditEntry")) {
-		return "the entries of pgaudit are not read; set log_statement = all, and export postgres.log"
-	}
-	return "for a log service that docs/traces.md does not list, extract the server's lines, oldest first, with jq -r"
-}
+const otherServiceRemedy = "for a log service that docs/traces.md does not list, extract the server's lines, oldest first, with jq -r"
 
 // unwrap returns the text of in without a host's wrapper, or in itself if it has none.
 func (im *importer) unwrap(in *input) (*input, error) {
@@ -68,7 +62,7 @@ func (im *importer) unwrap(in *input) (*input, error) {
 		return nil, in.failed(record, err)
 	}
 	if log.Empty() && log.Skipped.N > 0 {
-		return nil, &Error{at(1), fmt.Errorf("%w: no record has a message in a known field; %s", ErrForeign, otherService(head))}
+		return nil, &Error{at(1), fmt.Errorf("%w: no record has a message in a known field; %s", ErrForeign, otherServiceRemedy)}
 	}
 	for kind, count := range map[Kind]logwrap.Count{OtherOutput: log.Skipped, MissingLines: log.Missing, UnendedLine: log.Unended} {
 		im.notes.add(kind, count.N, at(count.FirstLine))

@@ -238,8 +238,8 @@ func TestWrapperRefusals(t *testing.T) {
 		{`[{"a":1}]`, ErrForeign, "jq"},
 		{`[{"a":[1,{}],"b":{"c d":"LOG:  statement: begin"}}]`, ErrForeign, "jq -r"},
 		{`{"properties":{"text":"LOG:  statement: begin"}}` + "\n", ErrForeign, "jq -r"},
-		{`{"insertId":"a","protoPayload":{"request":{"@type":"PgAuditEntry"}}}`, ErrForeign, "pgaudit"},
-		{stderrOf("1 LOG: AUDIT: SESSION,1,1,READ,SELECT,,,select 1,<not logged>"), ErrNoStatements, "pgaudit"},
+		{`{"insertId":"a","protoPayload":{"request":{"@type":"PgAuditEntry"}}}`, ErrForeign, "docs/traces.md"},
+		{stderrOf("1 LOG: AUDIT: SESSION,1,1,READ,SELECT,,,select 1,<not logged>"), ErrNoStatements, "log_statement = all"},
 		{"Mar  4 10:00:01 db postgres: u@d LOG:  statement: begin\n", ErrPrefix, "no process id"},
 		{"<134>1 2026-03-01T10:00:00Z db postgres - - - [1-1] u@d LOG:  statement: begin\n", ErrPrefix, "no process id"},
 	} {

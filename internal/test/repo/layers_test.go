@@ -96,11 +96,12 @@ internal/scorecard         : harness/result harness/summary internal/format inte
 sim/simulator              : internal/lifecycle internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
+internal/format/limit      :
 internal/parameter         : internal/format
 internal/gotool            :
 internal/revision          :
 internal/cgroup            :
-internal/textfile          :
+internal/textfile          : internal/format/limit
 internal/spill             :
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
@@ -137,12 +138,12 @@ harness/gate/workloads     : core harness/* internal/oltp
 harness/gate               : harness/* internal/format
 harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
-harness/result             : core harness/* internal/cgroup internal/format internal/textfile
+harness/result             : core harness/* internal/cgroup internal/format internal/textfile internal/format/limit
 harness/summary            : harness/* internal/format internal/rank
 harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/parameter internal/scaling
 harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/tabulate internal/scaling
 harness/workload           : core harness/* internal/format internal/lag internal/oltp/cpuwork internal/parameter
-harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/lag internal/textfile
+harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/lag internal/textfile internal/format/limit
 harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/badger/internal/managed : variants/pipeline
 example/store              : core variants/epoch
@@ -151,7 +152,7 @@ docs/figures               :
 paper                      : variants harness harness/* internal/format internal/parameter internal/revision internal/scaling internal/scorecard internal/verdict internal/tabulate
 cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
-cli/internal/predict       : internal/machine internal/machine/job internal/format internal/parameter harness/evidence harness/result harness/stats
+cli/internal/predict       : internal/textfile internal/machine internal/machine/job internal/format internal/parameter harness/evidence harness/result harness/stats internal/format/limit
 cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/horizon internal/lag internal/lifecycle
@@ -159,13 +160,13 @@ cli/internal/scale         : core internal/calllog internal/horizon internal/lif
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard internal/verdict
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
 cli/internal/render        : cli/internal/workloads core/coretest internal/calllog harness harness/* internal/format internal/oltp internal/parameter internal/scaling
-cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter
+cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter internal/textfile internal/format/limit
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool internal/parameter internal/revision harness/gate/workloads sim/*
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/rank internal/recorder internal/scaling internal/scorecard internal/verdict internal/stack internal/parameter
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/rank internal/recorder internal/scaling internal/scorecard internal/verdict internal/stack internal/parameter internal/format/limit
 cli/internal/command       : variants harness/workload cli/internal/command/*
 cli/xidtest                : core core/timestamp core/xids variants harness/stress cli/internal/build cli/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
 cli                        : variants cli/internal/command

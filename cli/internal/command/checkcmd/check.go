@@ -55,7 +55,7 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	flagset.List(fs, &f.Workload, "workload", "only these workloads, `NAME,...` (see -list and xbench list)")
 	fs.StringVar(&f.Trace, "trace", "", "replay the trace `FILE` from xbench import; other workloads run only\n\tif -workload names them")
 	fs.BoolVar(&f.isolation, "isolation", false, "look for isolation anomalies on an MVCC store, or in the FILEs")
-	flagset.List(fs, &f.levels, "level", "with -isolation: the levels to run, `NAME,...`, or the level to check\n\tFILEs against (default: the levels in the file)")
+	flagset.List(fs, &f.levels, "level", "with -isolation: the levels to run, `NAME,...`, or the level to check\n\tFILEs against (default: the levels in the file, or serializable)")
 	fs.BoolVar(&f.list, "list", false, "list the stress workloads and exit")
 	fs.DurationVar(&f.Duration, "duration", checkDuration, "approximate total time; with -quick the default is "+QuickDuration.String())
 	flagset.List(fs, &f.Threads, "threads", "worker counts, `N,...` (default: the CPU count, at least 2, and\n\tfour times that)")
@@ -121,12 +121,12 @@ EXIT CODES
 			}
 			if len(files) > 0 {
 				if f.isolation {
-					levels, err := isolationFiles(ctx, inv, f, files)
+					levels, err := isolationFiles(inv, f, files)
 					passed := "the isolation level holds in " + format.Plural(len(files), "file") +
 						" (" + format.List(levels, "and") + ")"
 					return inv.Conclude(err, passed, "other levels (-level)", "executions that the files do not record")
 				}
-				return inv.Conclude(checkFiles(ctx, inv, f, files), "nothing in "+format.Plural(len(files), "file")+" contradicts the contract",
+				return inv.Conclude(checkFiles(inv, f, files), "nothing in "+format.Plural(len(files), "file")+" contradicts the contract",
 					"any answers that are counted as undecided", "why a call never returned, such as a deadlock or a panic", "executions that the files do not record")
 			}
 			if f.quick && !flagset.IsSet(fs, "duration") {

@@ -2,12 +2,12 @@ package checkcmd
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"time"
 
@@ -20,22 +20,20 @@ import (
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
 	"xidlab/internal/format"
+	"xidlab/internal/format/limit"
 )
 
 // historyExt is the extension of recordings.
 const historyExt = ".history"
 
 // checkFiles judges histories that have been recorded, or written by hand.
-func checkFiles(ctx context.Context, inv *base.Invocation, f *checkFlags, files []string) error {
+func checkFiles(inv *base.Invocation, f *checkFlags, files []string) error {
 	if name := flagset.FirstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick"); name != "" {
 		return exit.UsageError(fmt.Errorf("-%s applies only to recording, not to checking FILEs: leave it out", name))
 	}
 	var wrong []string
 	var unfinished error
 	for _, name := range files {
-		if ctx.Err() != nil {
-			return exit.WithCode(exit.Interrupted, errors.New("interrupted: the remaining files were not checked"))
-		}
 		j, err := judgeFile(name)
 		if err != nil {
 			return exit.UsageError(err)
@@ -79,8 +77,8 @@ type judgement struct {
 	pending string // the first call that never returned, or ""
 }
 
-// mostAtOnce is how many operations are judged as one history. Longer ones are
-// judged window by window, which needs less memory and notices a little less.
+// mostAtOnce is how many operations are judged as one history, if they take at most half of [limit.Window].
+// Longer ones are judged window by window, which needs less memory and notices a little less.
 const mostAtOnce = 2_000_000
 
 // judgeFile reads and judges a history of either form.
@@ -91,13 +89,17 @@ func judgeFile(name string) (*judgement, error) {
 	}
 	defer f.Close()
 	r, err := history.NewReader(name, f)
-	if err != nil {
+	if _, text := errors.AsType[*history.SyntaxError](err); text || errors.Is(err, history.ErrNotHistory) {
+		return nil, fmt.Errorf("%w; for a history of transactions, such as Jepsen's, add -isolation", err)
+	} else if err != nil {
 		return nil, err
 	}
 	j := &judgement{head: r.Header(), workers: map[int32]bool{}, windows: 1}
 	j.head.Manager, j.failure, _ = strings.Cut(j.head.Manager, format.FailedSuffix)
 	h := &history.History{Header: j.head}
 	var stream *check.Stream
+	var held int64 // the heap at the start of the window, and the operations since then
+	weight := func(o *history.Op) int64 { return 128 + 2*int64(cap(o.Set)+2*cap(o.Probes)) } // lists cost the check little
 	judge := func(do func()) {
 		began := time.Now()
 		do()
@@ -114,21 +116,29 @@ func judgeFile(name string) (*judgement, error) {
 		if o.IsPending() && j.pending == "" {
 			j.pending = o.String()
 		}
-		switch {
-		case stream != nil:
-			judge(func() { stream.Add(&o) })
-		case len(h.Ops) < mostAtOnce:
-			h.Ops = append(h.Ops, o)
-		default:
-			judge(func() {
-				stream = check.NewStream(j.head)
-				for i := range h.Ops {
-					stream.Add(&h.Ops[i])
-				}
-				stream.Add(&o)
-				h.Ops = nil
-			})
+		if h.Ops = append(h.Ops, o); stream == nil {
+			if held += weight(&o); len(h.Ops) <= mostAtOnce && limit.Window.Check(2*held) == nil {
+				continue
+			}
+			stream, held = check.NewStream(j.head), 0
 		}
+		for i := range h.Ops {
+			judge(func() {
+				if stream.Add(&h.Ops[i]) {
+					held += weight(&h.Ops[i])
+				}
+			})
+			if stream.Windows() >= j.windows {
+				var m runtime.MemStats
+				runtime.GC()
+				runtime.ReadMemStats(&m)
+				held, j.windows = int64(m.HeapAlloc), stream.Windows()+1
+			}
+			if err := limit.Window.Check(held); err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+		}
+		h.Ops = nil
 	}
 	judge(func() {
 		if stream == nil {

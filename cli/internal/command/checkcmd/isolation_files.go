@@ -2,7 +2,6 @@ package checkcmd
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -24,7 +23,7 @@ import (
 )
 
 // isolationFiles judges histories of transactions, and returns the levels by which it has judged them.
-func isolationFiles(ctx context.Context, inv *base.Invocation, f *checkFlags, files []string) (levels []string, err error) {
+func isolationFiles(inv *base.Invocation, f *checkFlags, files []string) (levels []string, err error) {
 	if name := flagset.FirstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick", "trace"); name != "" {
 		return nil, exit.UsageError(fmt.Errorf("-%s applies only to running transactions, not to checking FILEs: leave it out", name))
 	}
@@ -36,9 +35,6 @@ func isolationFiles(ctx context.Context, inv *base.Invocation, f *checkFlags, fi
 	var undecided error
 	pages := map[string]int{} // files of several folders may have one name
 	for _, file := range files {
-		if ctx.Err() != nil {
-			return nil, exit.WithCode(exit.Interrupted, errors.New("interrupted: the remaining files were not checked"))
-		}
 		name := format.Printable(file)
 		if file == "-" {
 			name = "stdin"

@@ -15,7 +15,9 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/internal/format/limit"
 	"xidlab/internal/sched"
+	"xidlab/internal/textfile"
 )
 
 // exploreFlags are the flags of xbench explore, as typed.
@@ -112,7 +114,7 @@ EXIT CODES
 func replayedVariant(file string) string {
 	var saved struct{ Variant string }
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
-		text, _ := os.ReadFile(file)
+		text, _ := textfile.ReadFile(file, limit.SmallBytes)
 		_ = json.Unmarshal(text, &saved)
 	}
 	return saved.Variant

@@ -7,7 +7,11 @@ import (
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 	"github.com/prometheus/procfs"
+
+	"xidlab/internal/format/limit"
 )
+
+func init() { limit.Memory = importMemory }
 
 // saveMemory sets up the Go runtime for an import, and returns the function that undoes this.
 func saveMemory() (restore func()) {

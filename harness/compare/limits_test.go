@@ -1,0 +1,16 @@
+package compare
+
+import (
+	"errors"
+	"testing"
+
+	"xidlab/internal/format/limit"
+)
+
+func TestLinesInsideEventsCount(t *testing.T) {
+	defer func(old limit.Limit) { limit.Lines = old }(limit.Lines)
+	limit.Lines = limit.Limit{Most: 1}
+	if _, err := ParseOutput(`{"Action":"output","Output":"a\nb\n"}`); !errors.Is(err, limit.ErrExceeded) {
+		t.Error(err)
+	}
+}
