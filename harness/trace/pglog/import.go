@@ -26,7 +26,6 @@ const (
 	// MaxNesting limits the depth of parentheses in a statement. The server's parser
 	// stops at 10,000.
 	MaxNesting = 100_000
-	mostParts  = 1_000_000 // statements of a message, and names or FROM items of a statement
 )
 
 // Options say how to read logs. The zero value is valid.

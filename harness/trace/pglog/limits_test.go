@@ -61,9 +61,6 @@ func TestLimitsAreExact(t *testing.T) {
 			}
 		}
 	}
-	if _, err := importWith(Options{}, starts[stderrLog]+strings.Repeat("end;", mostParts+1)+"\n"); !errors.Is(err, ErrLimit) {
-		t.Errorf("too many statements: %v", err)
-	}
 	nested := func(depth int) (string, error) {
 		return importWith(Options{}, starts[stderrLog]+"select * from t where "+strings.Repeat("(", depth)+"a = 1"+strings.Repeat(")", depth)+"\n")
 	}
@@ -96,6 +93,19 @@ func TestMemoryOfLongStatements(t *testing.T) {
 		runtime.ReadMemStats(&after)
 		if used := after.TotalAlloc - before.TotalAlloc; err != nil || used > factor*size {
 			t.Errorf("%+v: %d bytes for %d, %v", c, used, size, err)
+		}
+	}
+}
+
+func TestPartsOfAMessageAreLimited(t *testing.T) {
+	defer func(old int) { mostParts = old }(mostParts)
+	mostParts = 2
+	if _, err := importWith(Options{}, starts[stderrLog]+"end; end; end\n"); !errors.Is(err, ErrLimit) {
+		t.Errorf("three statements: %v", err)
+	}
+	for _, sql := range []string{"select from a, b, c", "select from (select), (select), (select)"} {
+		if _, report, err := importText("f", starts[stderrLog]+sql+"\n"); err != nil || report.Count(PartlyUnderstood) != 1 {
+			t.Errorf("%s: %+v, %v", sql, report, err)
 		}
 	}
 }

@@ -20,6 +20,7 @@ func (n qualifiedName) table() string {
 }
 
 var (
+	mostParts = 1_000_000 // statements of a message, and names or FROM items of a statement
 	// reserved are the keywords that name no table or alias unless they are quoted. Those
 	// that only recent versions reserve are left out.
 	reserved = wordSet(`all analyse analyze and any array as asc asymmetric authorization binary both case cast check

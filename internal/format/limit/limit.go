@@ -20,13 +20,13 @@ var (
 	Bytes        = Limit{64 << 20, "bytes after decompression", true}
 	SmallBytes   = Limit{4 << 20, "bytes after decompression", false}
 	Line         = Limit{1 << 20, "bytes in a line", false}
-	Lines        = Limit{500_000, "lines", true}
+	Lines        = Limit{400_000, "lines", true}
 	Objects      = Limit{500_000, "JSON objects", true}
 	Values       = Limit{6_000_000, "values", true}
 	Transactions = Limit{2_000_000, "transactions, operations and named values", true}
 	Scanned      = Limit{4_000_000, "keys that scans cover", true}
 	TraceRecords = Limit{4_000_000, "sessions, objects and operations", true}
-	Window       = Limit{256 << 20, "bytes for the operations that must be checked together", true}
+	Window       = Limit{192 << 20, "bytes for the operations that must be checked together", true}
 )
 
 var ErrExceeded = errors.New("exceeds the limit")

@@ -77,7 +77,7 @@ type judgement struct {
 	pending string // the first call that never returned, or ""
 }
 
-// mostAtOnce is how many operations are judged as one history, if they take at most half of [limit.Window].
+// mostAtOnce is how many operations are judged as one history, if they stay within [limit.Window].
 // Longer ones are judged window by window, which needs less memory and notices a little less.
 const mostAtOnce = 2_000_000
 
@@ -117,7 +117,7 @@ func judgeFile(name string) (*judgement, error) {
 			j.pending = o.String()
 		}
 		if h.Ops = append(h.Ops, o); stream == nil {
-			if held += weight(&o); len(h.Ops) <= mostAtOnce && limit.Window.Check(2*held) == nil {
+			if held += weight(&o); len(h.Ops) <= mostAtOnce && limit.Window.Check(held) == nil {
 				continue
 			}
 			stream, held = check.NewStream(j.head), 0
@@ -132,7 +132,7 @@ func judgeFile(name string) (*judgement, error) {
 				var m runtime.MemStats
 				runtime.GC()
 				runtime.ReadMemStats(&m)
-				held, j.windows = int64(m.HeapAlloc), stream.Windows()+1
+				held, j.windows = int64(m.HeapAlloc)-128*int64(cap(h.Ops)), stream.Windows()+1
 			}
 			if err := limit.Window.Check(held); err != nil {
 				return nil, fmt.Errorf("%s: %w", name, err)
