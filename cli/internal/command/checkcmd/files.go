@@ -98,7 +98,7 @@ func judgeFile(name string) (*judgement, error) {
 	j.head.Manager, j.failure, _ = strings.Cut(j.head.Manager, format.FailedSuffix)
 	h := &history.History{Header: j.head}
 	var stream *check.Stream
-	var held int64 // the heap at the start of the window, and the operations since then
+	var held int64                                                                           // the heap at the start of the window, and the operations since then
 	weight := func(o *history.Op) int64 { return 128 + 2*int64(cap(o.Set)+2*cap(o.Probes)) } // lists cost the check little
 	judge := func(do func()) {
 		began := time.Now()
