@@ -94,7 +94,7 @@ func (f *File) check() error {
 		return fmt.Errorf("a file of kind %s must contain the result of that kind and no other", f.Kind)
 	}
 	if text, bad := control(reflect.ValueOf(f).Elem()); bad { // it would end up on a terminal
-		return fmt.Errorf("the text %q has control characters", text)
+		return fmt.Errorf("the text %.200q has control characters", text)
 	}
 	if f.Started.IsZero() {
 		return errors.New("it has no start time")

@@ -138,7 +138,7 @@ func (r *Row) check() error {
 	}
 	for _, name := range names {
 		if strings.ContainsFunc(name, unicode.IsControl) { // it would end up on a terminal
-			return fmt.Errorf("the name %q has control characters", name)
+			return fmt.Errorf("the name %.200q has control characters", name)
 		}
 	}
 	if camel(r.Workload) == "" || r.Variant == "" || r.Threads < 1 {
