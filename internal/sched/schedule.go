@@ -83,8 +83,8 @@ func ParseSchedule(text string) (Schedule, error) {
 			}
 			n, err := strconv.Atoi(digits)
 			at := i + len(digits)
-			if err != nil || n < 1 || n > mostRepeats || at == len(text) || !isThread(text[at]) {
-				return bad("a repeat count must be at most a million and be followed by a thread letter")
+			if err != nil || n < 1 || n > mostRepeats || len(s)+n > 8*mostRepeats || at == len(text) || !isThread(text[at]) {
+				return bad("a repeat count must be at most a million and be followed by a thread letter, and the limit of all steps is 8 million")
 			}
 			for range n {
 				s = append(s, access(text[at]))
