@@ -2,7 +2,7 @@ package gate
 
 import (
 	"context"
-	"maps"
+	"errors"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,27 +19,32 @@ func (e *Experiment) addConcurrent(ctx context.Context, g *group) error {
 	}
 	// What is unaffordable now stays so, and cannot pass without its second case.
 	unfit := func(c *candidate) bool { return c.has(fails) || c.has(unlisted) || !e.affordable(e.blockCost(c)) }
-	large := g.listTook > e.Left()/20 // its unchanged benchmarks would leave no time to trace the others
+	large := g.listTook > e.Left()/20 // its unchanged benchmarks would leave no time for the others
 	known := map[string]*candidate{}
-	usable := map[string][]*candidate{} // by function
+	var usable []*candidate
 	for _, c := range g.candidates {
 		known[c.Bench] = c
 		if !unfit(c) && !(large && c.exposure == unaffected) {
-			usable[function(c.Bench)] = append(usable[function(c.Bench)], c)
+			usable = append(usable, c)
 		}
 	}
 	if len(usable) == 0 {
 		return nil
 	}
-	unusable := g.without(slices.Concat(slices.Collect(maps.Values(usable))...))
-	e.markConcurrent(ctx, g, usable, unusable)
+	reserve := e.Left() / 10 * 9
+	for _, c := range usable {
+		if c.compared() && c.exposure != unaffected && e.trace(ctx, c, reserve) != nil {
+			c.concurrent = true
+			e.note("benchmarks count as concurrent where tracing failed or ran out of time; -cpu 1 measures them only on one CPU")
+		}
+	}
 	if g.target.CPUs >= e.ContentionCPUs {
 		return ctx.Err()
 	}
 	// Names and skips may depend on the number of CPUs, so the package is listed again.
 	t := g.target
 	t.CPUs = e.ContentionCPUs
-	wider, err := e.listGroup(ctx, t, g.pkg, unusable)
+	wider, err := e.listGroup(ctx, t, g.pkg, g.without(usable))
 	if err != nil {
 		return err
 	}
@@ -53,51 +58,29 @@ func (e *Experiment) addConcurrent(ctx context.Context, g *group) error {
 	return nil
 }
 
-// mostTraced is the most sub-benchmarks of one function that are traced one by one.
-const mostTraced = 16
-
-// markConcurrent takes an execution trace of one iteration of all functions, and then traces the sub-benchmarks of the
-// concurrent ones. It stops after a tenth of the remaining budget. A function without a trace counts as concurrent.
-func (e *Experiment) markConcurrent(ctx context.Context, g *group, usable map[string][]*candidate, unusable []string) {
-	reserve := e.Left() / 10 * 9
-	if !slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(usable))...), (*candidate).compared) {
-		return
-	}
-	found, err := e.trace(ctx, g, query{bench: g.target.Bench, skip: e.Skip, without: unusable}, reserve)
-	if err != nil {
-		e.note("all benchmarks of " + g.pkg.Path + " count as concurrent, because tracing failed or ran out of time; -cpu 1 measures them only on one CPU")
-	}
-	for _, c := range g.candidates {
-		use, leaves := found[function(c.Bench)], usable[function(c.Bench)]
-		if !c.compared() || !slices.Contains(leaves, c) {
-			continue
-		}
-		if use.concurrent && len(leaves) > 1 && len(leaves) <= mostTraced {
-			if own, err := e.trace(ctx, g, query{bench: c.pattern(), skip: c.pattern() + "/^"}, reserve); err == nil {
-				use = own[function(c.Bench)]
-			}
-		}
-		c.concurrent, c.runParallel = use.concurrent || err != nil, use.runParallel
-	}
-}
-
-// trace returns what each function of the query does on either side. It runs them on two CPUs, because code may start
-// no goroutines on one. It fails once only reserve is left.
-func (e *Experiment) trace(ctx context.Context, g *group, q query, reserve time.Duration) (map[string]goroutineUse, error) {
-	found, file := map[string]goroutineUse{}, filepath.Join(e.sides.Scratch, "trace")
+// trace finds out whether a benchmark is concurrent on either side. It runs alone and for as long as a sample, because
+// it may start goroutines only once in a process, or only for many iterations. It gets two CPUs, because code may
+// start none on one. trace fails once only reserve is left.
+func (e *Experiment) trace(ctx context.Context, c *candidate, reserve time.Duration) error {
+	wide, file := *c, filepath.Join(e.sides.Scratch, "trace")
+	wide.CPUs = max(c.CPUs, 2)
 	for _, side := range []Side{B, A} {
 		if e.Left() < reserve {
-			return found, errTimeUp
+			return errTimeUp
 		}
-		r := e.runner(side, Benchmark{Package: g.pkg.Path, CPUs: max(g.target.CPUs, 2)}, e.First[0])
-		if _, err := r.pass(ctx, q, e.budget, "-test.trace="+file); err != nil {
-			return found, err
+		r := e.lookRunner(side, []*candidate{&wide}, e.First[0])
+		_, err := r.sample(ctx, c.Benchmark, e.Slice.String(), "-test.trace="+file)
+		if _, failed := errors.AsType[*failedError](err); failed { // it may be written for few iterations
+			_, err = e.runner(side, wide.Benchmark, e.First[0]).sample(ctx, c.Benchmark, iterations(1), "-test.trace="+file)
 		}
-		if err := readGoroutines(file, found); err != nil {
-			return found, err
+		if err == nil || err == errNoResult || err == errNoTime { // its name may depend on the CPUs
+			err = c.readGoroutines(file)
+		}
+		if err != nil || c.concurrent {
+			return err
 		}
 	}
-	return found, nil
+	return nil
 }
 
 // withContention says if a concurrent benchmark had one CPU. It then passes only if the user has chosen that.

@@ -23,20 +23,29 @@ func BenchmarkSome(b *testing.B) {
 func BenchmarkFormerly(b *testing.B) { «start();|» takes(b, 1000) }
 func BenchmarkOnlyOnTwo(b *testing.B) { if procs(0) > 1 { start() }; takes(b, 1000) }
 func BenchmarkPool(b *testing.B) { for range 100 { jobs <- 1; <-jobs }; takes(b, 1000) }
+func BenchmarkPoolSelects(b *testing.B) { for range 100 { select { case jobs <- 1: case <-never: }; select { case <-jobs: case <-never: } }; takes(b, 1000) }
+func BenchmarkOnce(b *testing.B) { once.Do(start); takes(b, 1000) }
+func BenchmarkOnceAgain(b *testing.B) { once.Do(start); takes(b, 1000) }
+func BenchmarkLate(b *testing.B) { if b.N > 1 { start() }; b.StopTimer(); b.ResetTimer(); takes(b, 1000) }
+func BenchmarkTimer(b *testing.B) { timer(); takes(b, 1000) }
+func BenchmarkFew(b *testing.B) { if takes(b, 1000); b.N > 1 && tracing() { panic("too many") } }
 func BenchmarkPoolWaits(b *testing.B) { wait(); takes(b, 1000) }`),
 		"p.go": `package p
-import ("runtime"; "runtime/trace"; "sync"; "time")
+import ("runtime"; "runtime/trace"; "sync"; "sync/atomic"; "time")
 var tracing, collect, procs = trace.IsEnabled, runtime.GC, runtime.GOMAXPROCS
 var jobs, group = make(chan int), make(chan *sync.WaitGroup, 1)
 func init() {
 	go func() { for { jobs <- <-jobs } }()
 	go func() { for g := range group { time.Sleep(time.Microsecond); g.Done() } }()
 }
+var never, once = make(chan int), new(sync.Once)
+func timer() { var done atomic.Bool; time.AfterFunc(0, func() { done.Store(true) }); for !done.Load() { runtime.Gosched() } }
 func start() { go func() {}() }
 func wait() { for range 20 { var g sync.WaitGroup; g.Add(1); group <- &g; g.Wait() } }`})
 	o.Identity, o.ContentionCPUs, o.Budget, o.Timeout = false, 2, 2*time.Hour, 2*time.Hour
-	want := map[string]string{"Plain": "PASS: $", "Some/plain": "PASS: $"}
-	for _, name := range []string{"Some/starts", "Formerly", "OnlyOnTwo", "Pool", "PoolWaits"} {
+	want := map[string]string{"Plain": "PASS: $", "Some/plain": "PASS: $", "Few": "PASS: $"}
+	for _, name := range []string{"Some/starts", "Formerly", "OnlyOnTwo", "Pool", "PoolSelects", "PoolWaits",
+		"Once", "OnceAgain", "Late", "Timer"} {
 		want[name], want[name+"-2"] = "PASS: $", "PASS: $"
 	}
 	wantOutcomes(t, runGate(t, o), Pass, want)
@@ -53,7 +62,7 @@ func wait() { for range 20 { var g sync.WaitGroup; g.Add(1); group <- &g; g.Wait
 	}
 	r := runGate(t, o)
 	wantOutcomes(t, r, Pass, map[string]string{"Plain": "PASS", "Plain-2": "PASS"})
-	matches(t, printed(t, r), `count as concurrent, because tracing failed`)
+	matches(t, printed(t, r), `count as concurrent where tracing failed`)
 }
 
 func TestChangedNestedModule(t *testing.T) {

@@ -57,7 +57,7 @@
 //  3. Benchmarks that do not reach the change, if they need measuring.
 //  4. Long samples. The first FAIL gets one at once.
 //
-// In a large suite, benchmarks with unchanged code are not traced for concurrency.
+// Benchmarks with unchanged code are not traced for concurrency.
 //
 // # Code layout
 //

@@ -4,33 +4,21 @@ import (
 	"bufio"
 	"io"
 	"os"
-	"path"
 	"regexp"
-	"strings"
 
 	"golang.org/x/exp/trace"
-
-	"xidlab/harness/gate/internal/benchsource"
 )
 
-// A goroutineUse is what an execution trace shows of a benchmark function and its sub-benchmarks.
-type goroutineUse struct {
-	concurrent  bool // it starts a goroutine, or waits for one that may have started earlier
-	runParallel bool
-}
+var (
+	// waiting matches the functions in which one goroutine waits for another.
+	waiting = regexp.MustCompile(`^(runtime\.(chan|selectgo)|sync\.\(\*(WaitGroup|Cond)\))`)
+	// machinery matches the functions whose goroutines and waits do not count.
+	machinery = regexp.MustCompile(`^(runtime[./]|testing\.)`)
+)
 
-const runParallelFunc = "testing.(*B).RunParallel"
-
-// waiting matches the functions in which one goroutine waits for another.
-var waiting = regexp.MustCompile(`^(runtime\.(chan|selectgo)|sync\.\(\*(WaitGroup|Cond)\))`)
-
-// isMachinery reports whether a function belongs to the runtime or to package testing, whose goroutines do not count.
-func isMachinery(function string) bool {
-	return strings.HasPrefix(function, "runtime.") || strings.HasPrefix(function, "testing.")
-}
-
-// readGoroutines adds what a trace shows of each benchmark function.
-func readGoroutines(file string, found map[string]goroutineUse) error {
+// readGoroutines reads an execution trace of c alone. It is concurrent if a goroutine starts, or if the benchmark
+// function waits for one, which may have started earlier.
+func (c *candidate) readGoroutines(file string) error {
 	f, err := os.Open(file)
 	if err != nil {
 		return err
@@ -40,11 +28,10 @@ func readGoroutines(file string, found map[string]goroutineUse) error {
 	if err != nil {
 		return err
 	}
-	owners := map[trace.GoID]string{}
-	for {
+	for !c.runParallel {
 		event, err := events.ReadEvent()
 		if err == io.EOF {
-			return nil
+			break
 		} else if err != nil {
 			return err
 		}
@@ -53,36 +40,20 @@ func readGoroutines(file string, found map[string]goroutineUse) error {
 		}
 		change := event.StateTransition()
 		from, to := change.Goroutine()
-		if from != trace.GoNotExist && to != trace.GoWaiting {
+		if from == trace.GoNotExist {
+			for start := range change.Stack.Frames() {
+				c.concurrent = c.concurrent || !machinery.MatchString(start.Func)
+			}
+		} else if to != trace.GoWaiting {
 			continue
 		}
-		owner := owners[event.Goroutine()]
-		if owner == "" {
-			owner = outermostBenchmark(event.Stack())
-		}
-		use, callee := found[owner], ""
+		waits, callee := false, ""
 		for frame := range event.Stack().Frames() {
-			use.runParallel = use.runParallel || frame.Func == runParallelFunc
-			use.concurrent = use.concurrent || use.runParallel || !isMachinery(frame.Func) && waiting.MatchString(callee)
+			c.runParallel = c.runParallel || frame.Func == "testing.(*B).RunParallel"
+			c.concurrent = c.concurrent || c.runParallel || waits && frame.Func == "testing.(*B).runN"
+			waits = waits || !c.concurrent && waiting.MatchString(callee) && !machinery.MatchString(frame.Func)
 			callee = frame.Func
 		}
-		if from == trace.GoNotExist {
-			owners[change.Resource.Goroutine()] = owner
-			for start := range change.Stack.Frames() {
-				use.concurrent = use.concurrent || !isMachinery(start.Func)
-			}
-		}
-		if owner != "" {
-			found[owner] = use
-		}
 	}
-}
-
-func outermostBenchmark(stack trace.Stack) (function string) {
-	for frame := range stack.Frames() {
-		if parts := strings.Split(path.Base(frame.Func), "."); len(parts) > 1 && benchsource.IsBenchmark(parts[1]) {
-			function = parts[1]
-		}
-	}
-	return function
+	return nil
 }

@@ -17,7 +17,7 @@ func TestOutputOfBenchmarksIsOnlyInTheLog(t *testing.T) {
 		"p_test.go": testFile(`const changed = «false|true»
 func BenchmarkFatal(b *testing.B) { b.Fatal("SECRET1  <a>\t#b %0A") }
 func BenchmarkPanic(b *testing.B) { panic("SECRET2") }
-func BenchmarkStderr(b *testing.B) { println("SECRET3\n::error::SECRET4"); os.Exit(1) }
+func BenchmarkStderr(b *testing.B) { println("SECRET3\n::error::SECRET4\r::x"); os.Exit(1) }
 func BenchmarkStdout(b *testing.B) { os.Stdout.WriteString("SECRET5\n"); os.Exit(0) }
 func BenchmarkSkips(b *testing.B) { b.Skip("SECRET6") }
 func BenchmarkNowSkips(b *testing.B) { if takes(b, 1000); changed { b.Skip("SECRET7") } }
@@ -47,7 +47,7 @@ func BenchmarkY(*testing.B) {}`),
 	}
 	matches(t, reports, `Panic.* \(ERROR\): the working tree: `+crashed, `Silent \(ERROR\): the working tree: it failed;`,
 		`Long: short samples only: a long one fails`, `Repaired counts as new`)
-	for _, secret := range []string{"1  <a>\t#b %0A", "2", "3\n| ::error::SECRET4", "5", "6", "7", "8", "9", "10", "11"} {
+	for _, secret := range []string{"1  <a>\t#b %0A", "2", "3\n| ::error::SECRET4\r| ::x", "5", "6", "7", "8", "9", "10", "11"} {
 		if n := strings.Count(log.String(), "SECRET"+secret+"\n"); n != 1 {
 			t.Errorf("the log has SECRET%s %d times, want once:\n%s", secret, n, log)
 		}

@@ -197,11 +197,13 @@ func (e *Experiment) note(text string) {
 	}
 }
 
+var barred = strings.NewReplacer("\r\n", "\r\n| ", "\n", "\n| ", "\r", "\r| ")
+
 // log passes on what a program has printed, once. The bar keeps a CI system from reading a line as a command.
 func (e *Experiment) log(who, printed string) {
 	if printed != "" && e.OnOutput != nil && !e.logged[printed] {
 		e.logged[printed] = true
-		e.OnOutput(format.Line(who) + " printed:\n| " + strings.ReplaceAll(printed, "\n", "\n| ") + "\n")
+		e.OnOutput(format.Line(who) + " printed:\n| " + barred.Replace(printed) + "\n")
 	}
 }
 

@@ -13,9 +13,6 @@ var (
 	funcLine          = regexp.MustCompile(`(?m)^func\s+([\pL\p{Nd}_]+)`)
 )
 
-// IsBenchmark reports whether go test takes a function of that name for a benchmark.
-func IsBenchmark(function string) bool { return benchmarkFuncName.MatchString(function) }
-
 // Declared returns the benchmark functions of a test file, in order. If the
 // file does not parse, it returns the error and the names that it can still recognize.
 func Declared(file string) (names []string, err error) {
