@@ -4,6 +4,8 @@ import (
 	"encoding/json/v2"
 	"errors"
 	"path/filepath"
+	"runtime"
+	"strings"
 	"testing"
 
 	"xidlab/internal/format/limit"
@@ -32,5 +34,18 @@ func TestJSONStopsAtTheFirstError(t *testing.T) {
 	var rows []struct{}
 	if err := json.Unmarshal([]byte("[0,0,0]"), &rows, JSON); err == nil || len(rows) > 1 {
 		t.Errorf("%d rows, %v", len(rows), err)
+	}
+}
+
+func TestTextBeyondTheLimitTakesNoMemory(t *testing.T) {
+	const copies = 4000 // of about 1 kB each
+	name := filepath.Join(t.TempDir(), "lines.gz")
+	testfile.Write(t, name, strings.Repeat(testfile.Read(t, compressed[0]), copies))
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	_, err := ReadFile(name, limit.Limit{Most: 1000})
+	runtime.ReadMemStats(&after)
+	if bytes := after.TotalAlloc - before.TotalAlloc; !errors.Is(err, limit.ErrExceeded) || bytes > 1<<20 {
+		t.Errorf("%v, after allocating %d bytes", err, bytes)
 	}
 }
