@@ -32,7 +32,7 @@ func WriteBench(w io.Writer, r *Run) error {
 	fmt.Fprintf(buf, "# xbench %s, schema %d, seed %d, started %s: %s run\n", r.Xbench, r.Schema, r.Seed, r.Started.UTC().Format("2006-01-02 15:04:05Z"), state)
 	fmt.Fprintf(buf, "# Times are of a worker: wall time x threads / ops. One line is one slice.\n")
 	for _, variant := range r.Failed() {
-		fmt.Fprintf(buf, "# %q violated the contract, so only the JSON file has its samples.\n", variant)
+		fmt.Fprintf(buf, "# %q violated the contract, so this file leaves out its samples.\n", variant)
 	}
 	r = r.Without(r.Failed())
 	for _, sentence := range append(r.Designs.Notes(r.Variants()), r.incomparable()...) {

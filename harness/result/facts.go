@@ -87,12 +87,12 @@ type RunFacts struct {
 // which is part of the machine's fingerprint.
 func (r *Run) Procs() int { return cmp.Or(r.About().Procs, r.Env.GOMAXPROCS) }
 
-// baseline returns the variant that the user has named as the baseline, or else [Baseline].
+// baseline returns the variant that the user has named as the baseline, if r has it, or else [Baseline].
 func (r *Run) baseline() string {
-	if r.Facts == nil {
+	if r.Facts == nil || !slices.ContainsFunc(r.Rows, func(row Row) bool { return row.Variant == r.Facts.Baseline }) {
 		return Baseline
 	}
-	return cmp.Or(r.Facts.Baseline, Baseline)
+	return r.Facts.Baseline
 }
 
 // Releases up to 0.5.0 recorded no facts, and a run that is built in Go may have none. The three methods below

@@ -56,6 +56,7 @@ func TestFiguresOfAViolatorCountNowhere(t *testing.T) {
 			refuses(t, exit.Usage, cause, "compare", "rwmutex", "epoch", "-in", file)
 			refuses(t, exit.Usage, cause, "compare", "epoch", "rwmutex", "-in", file)
 			refuses(t, exit.Usage, cause, "compare", sound, file, "-row", "rwmutex")
+			refuses(t, exit.Usage, "name exactly one of epoch, sharded", "plot", file, "-baseline=rwmutex", "-o", t.TempDir())
 			succeed(t, "compare", "sharded", "epoch", "-in", file)
 			for side, args := range map[string][]string{"A": {file, file}, "B": {sound, file}} {
 				code, out, _ := command(t, "compare", "-margin=1000", "-row=Txn", args[0], args[1])
@@ -87,4 +88,12 @@ func TestFilterOnlyLeavesOutRowsOfTheTable(t *testing.T) {
 			t.Errorf("the filtered table has the row %s", line)
 		}
 	}
+}
+
+func TestAViolatorIsNoDivisorOfTheTables(t *testing.T) {
+	file := storedThree(t, func(r *result.Run) {
+		r.Facts, r.Checks[1].Violation = &result.RunFacts{Baseline: "sharded"}, "wrong"
+	})
+	out, _ := succeed(t, "plot", file, "-o", t.TempDir())
+	contains(t, out, "÷rwmutex")
 }

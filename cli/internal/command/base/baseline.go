@@ -53,6 +53,7 @@ func findBaseline(name string, variants []string) (string, error) {
 func SetBaseline(name string, runs ...*result.Run) (err error) {
 	var variants []string
 	for _, r := range runs {
+		r = r.Without(r.Failed())
 		variants = slices.Concat(variants, r.Variants(), r.StoreRun().Variants())
 	}
 	slices.Sort(variants)
