@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-const noContention = "contention was not measured: the benchmark had only one CPU"
+const noContention = "contention was not measured: it had only one CPU"
 
 // addConcurrent marks the concurrent benchmarks of a group, and adds their cases on
 // [Options.ContentionCPUs] CPUs.
@@ -90,7 +90,7 @@ func (e *Experiment) withContention(r Report) Report {
 	case e.ContentionCPUs == 1 && e.candidate(r.Benchmark).concurrent, e.ContentionCPUs == 0 && e.LacksCPU:
 		cause := noContention
 		if e.LacksCPU && r.Verdict == Pass {
-			r.Verdict, cause = Inconclusive, cause+"; use a machine with two, or accept that with -cpu 1"
+			r.Verdict, cause = Inconclusive, cause+"; use two, or accept that with -cpu 1"
 		}
 		r.causes = append(causesOf(r.Reason, r.causes), cause)
 		r.Reason = strings.TrimPrefix(r.Reason+"; "+cause, "; ")
