@@ -55,7 +55,7 @@ func TestLinkOrderErrorRates(t *testing.T) {
 	for _, c := range []struct {
 		layouts      int
 		spread, most float64
-	}{{4, 0.045, MostLost}, {4, 0.06, 0.06}} {
+	}{{4, 0.045, MostLost}, {4, 0.06, 0.06}, {2, 0.045, 0.11}} {
 		var passes, fails float64
 		for _, noise := range []float64{0.01, 0.05} {
 			slower, _ := linked(t, runs, c.layouts, 2*DefaultThreshold, c.spread, noise)

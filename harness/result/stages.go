@@ -168,8 +168,7 @@ func (r *Run) StoreRun() *Run {
 	return &store
 }
 
-// Failed returns the variants that violated the contract, in r or according to another file. Their figures count
-// nowhere.
+// Failed returns the variants that violated the contract, in r or according to another file.
 func (r *Run) Failed() []string {
 	failed := slices.Clone(r.About().Excluded)
 	for _, c := range r.Checks {
