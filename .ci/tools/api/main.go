@@ -1,15 +1,17 @@
 // Api compares the exported API of two copies of a module, with and without the sim tag. See .ci/apidiff.
 //
-//	api OLD NEW [ADDITIONS]
+//	api OLD NEW PACKAGE...
 //
-// It exits with 1 on an incompatible change, or unless the additions are exactly the lines of the file ADDITIONS.
+// It exits with 1 on an incompatible change, unless the section "Unreleased" of the new copy's changelog has the
+// changed name as code.
 package main
 
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
+	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -18,11 +20,11 @@ import (
 )
 
 func main() {
-	if len(os.Args) < 3 {
-		fmt.Fprintln(os.Stderr, "usage: api OLD NEW [ADDITIONS]")
+	if len(os.Args) < 4 {
+		fmt.Fprintln(os.Stderr, "usage: api OLD NEW PACKAGE...")
 		os.Exit(2)
 	}
-	problems, err := compare(os.Args[1], os.Args[2], strings.Join(os.Args[3:], ""))
+	problems, err := compare(os.Args[1], os.Args[2], os.Args[3:])
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "api:", err)
 		os.Exit(2)
@@ -33,50 +35,38 @@ func main() {
 	}
 }
 
-// compare returns a line for each problem. If list is "", any addition is allowed.
-func compare(oldDir, newDir, list string) (problems []string, err error) {
-	added := map[string]bool{}
+// compare returns a line for each problem.
+func compare(oldDir, newDir string, patterns []string) (problems []string, err error) {
+	changelog, err := os.ReadFile(filepath.Join(newDir, "CHANGELOG.md"))
+	if err != nil {
+		return nil, err
+	}
+	_, unreleased, _ := strings.Cut(string(changelog), "## Unreleased\n")
+	unreleased, _, _ = strings.Cut(unreleased, "\n## ")
 	for _, tags := range []string{"", "sim"} {
-		before, oldErr := load(oldDir, tags)
-		after, newErr := load(newDir, tags)
+		before, oldErr := load(oldDir, tags, patterns)
+		after, newErr := load(newDir, tags, patterns)
 		if err := errors.Join(oldErr, newErr); err != nil {
 			return nil, err
 		}
 		for _, c := range apidiff.ModuleChanges(before, after).Changes {
-			if c.Compatible {
-				added[c.Message] = true
-			} else {
+			name, _, _ := strings.Cut(c.Message, ": ") // apidiff has no field for the name
+			if !c.Compatible && !strings.Contains(unreleased, "`"+path.Base(name)+"`") {
 				problems = append(problems, fmt.Sprintf("incompatible with -tags=%s: %s", tags, c.Message))
 			}
 		}
-	}
-	if list == "" {
-		return problems, nil
-	}
-	text, err := os.ReadFile(list)
-	if err != nil {
-		return nil, err
-	}
-	for line := range strings.Lines(string(text)) {
-		if line = strings.TrimSpace(line); line != "" && line[0] != '#' && !added[line] {
-			problems = append(problems, fmt.Sprintf("no addition, so delete it from %s: %s", list, line))
-		}
-		delete(added, line)
-	}
-	for _, line := range slices.Sorted(maps.Keys(added)) {
-		problems = append(problems, fmt.Sprintf("unexport it, or add this line to %s: %s", list, line))
 	}
 	return problems, nil
 }
 
 // load returns the packages that other modules can import. With NeedDeps, the types come from the sources, which is
 // faster than compiling them.
-func load(dir, tags string) (*apidiff.Module, error) {
+func load(dir, tags string, patterns []string) (*apidiff.Module, error) {
 	loaded, err := packages.Load(&packages.Config{
 		Dir: dir, BuildFlags: []string{"-buildvcs=false", "-tags=" + tags},
 		Env:  append(os.Environ(), "GOWORK=off", "CGO_ENABLED=0"),
 		Mode: packages.NeedName | packages.NeedModule | packages.NeedTypes | packages.NeedImports | packages.NeedDeps,
-	}, "./...")
+	}, patterns...)
 	if err != nil {
 		return nil, err
 	}

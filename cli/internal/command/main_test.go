@@ -36,7 +36,6 @@ func TestMain(m *testing.M) {
 	testsize.Main(m)
 }
 
-// An invocation has the methods that the tests of the releases call: see .ci/releases.
 type invocation struct{ *base.Invocation }
 
 func testInvocation(out, log io.Writer, args ...string) *invocation {

@@ -1,13 +1,13 @@
 package commandtest
 
 import (
-	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"testing"
 
 	"xidlab/cli/internal/build"
+	"xidlab/internal/test/testfile"
 )
 
 // ScratchModule is a module of somebody else's with two benchmarks, in a git
@@ -39,11 +39,7 @@ func CommitAll(t *testing.T, dir string) {
 }
 
 // LeaveState writes the state of an interrupted gate of other sources, with seed 5.
-// It cannot use testfile: .ci/releases links an older copy of that package, which defines the same flag.
 func LeaveState(t *testing.T) {
 	t.Helper()
-	const dir, state = ".git/xbench-gate", `{"schema": 1, "key": "another", "seed": 5, "benchmarks": [{}]}`
-	if err := errors.Join(os.MkdirAll(dir, 0o777), os.WriteFile(dir+"/state.json", []byte(state), 0o666)); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, ".git/xbench-gate/state.json", `{"schema": 1, "key": "another", "seed": 5, "benchmarks": [{}]}`)
 }
