@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/perf/benchfmt"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 // Output is the parsed output of go test -bench.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"testing"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 func TestLinesInsideEventsCount(t *testing.T) {

@@ -247,26 +247,6 @@ func TestResumeAfterError(t *testing.T) {
 	}
 }
 
-func TestBinaryMethods(t *testing.T) {
-	testsize.Compiles(t)
-	e := mustOpen(t, casesOptions(t, "Healthy"))
-	binary := e.runner(B, e.Benchmarks[0], e.First[0]).Binary
-	found, skipped, err := binary.List(t.Context(), "p", "Print$|Skips", 2)
-	if err != nil || len(found) != 1 || found[0].ID() != "p.Print-2" || len(skipped) != 1 || !strings.HasSuffix(skipped[0].Reason, ": no GPU") {
-		t.Fatalf("%v, %v, %v", found, skipped, err)
-	}
-	if _, _, err := binary.List(t.Context(), "p", "Broken/panics", 1); err == nil || !strings.Contains(err.Error(), "panic: no route") {
-		t.Errorf("a panic: %v", err)
-	}
-	n, usual, err := binary.Calibrate(t.Context(), found[0], nil, 20*time.Microsecond)
-	if err != nil || n != 1 {
-		t.Fatalf("%d iterations, %v", n, err)
-	}
-	if s, err := binary.Slice(t.Context(), found[0], nil, n, usual, time.Second); err != nil || s.Nanoseconds != 4e4 {
-		t.Errorf("%+v, %v", s, err)
-	}
-}
-
 func TestAllBenchmarksRenamed(t *testing.T) {
 	testsize.Compiles(t)
 	o := casesOptions(t, "Renamed")

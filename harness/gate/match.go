@@ -223,7 +223,7 @@ func (e *Experiment) place(c *candidate) {
 		report(Inconclusive, errTimeUp.Error())
 	case c.is(skips, absent), b.status == absent && e.AllowRemoved:
 		e.Removed = append(e.Removed, c.Benchmark)
-	case c.repaired, c.is(absent, skips), c.is(absent, works) && (e.AllowNew || e.MayBeNew != nil && e.MayBeNew(c.Benchmark)),
+	case c.repaired, c.is(absent, skips), c.is(absent, works) && e.AllowNew,
 		(c.is(absent, works) || c.is(skips, works)) && e.optional(c.Benchmark):
 		e.New = append(e.New, c.Benchmark)
 	case c.is(works, absent):

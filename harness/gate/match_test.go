@@ -36,18 +36,6 @@ func TestPlace(t *testing.T) {
 	}
 }
 
-func TestMayBeNew(t *testing.T) {
-	e := &Experiment{Options: Options{MayBeNew: func(b Benchmark) bool { return b.Bench == "Allowed" }}, sides: &build.Sides{Trees: [2]*build.Tree{{}, {}}}}
-	for _, name := range []string{"Allowed", "Other"} {
-		c := &candidate{sides: [2]entry{{status: absent}, {status: works}}}
-		c.Bench = name
-		e.place(c)
-	}
-	if len(e.New) != 1 || e.New[0].Bench != "Allowed" || len(e.unjudged) != 1 || e.unjudged[0].Verdict != Error {
-		t.Errorf("new %v, unjudged %v; want Allowed as new and an error for Other", e.New, e.unjudged)
-	}
-}
-
 // Every sample of a sub-benchmark pays for the set-up of its siblings.
 func TestListedCosts(t *testing.T) {
 	var now time.Time

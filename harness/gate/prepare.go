@@ -36,8 +36,6 @@ type Options struct {
 	Tests map[string][]byte
 	// AllowNew permits benchmarks that only the working tree has, or that it repairs.
 	AllowNew bool
-	// MayBeNew, if set, selects benchmarks that may be new even without AllowNew.
-	MayBeNew func(Benchmark) bool
 	// Optional, if set, selects benchmarks that get the time which the others leave, unless they look worse. If that
 	// is too little, they are listed in [Result.Unmeasured]. The base may lack or skip them.
 	Optional func(Benchmark) bool

@@ -10,7 +10,6 @@ import (
 	"xidlab/harness/gate/internal/benchsource"
 	"xidlab/harness/gate/internal/build"
 	"xidlab/harness/gate/internal/checkout"
-	"xidlab/harness/gate/internal/host"
 )
 
 // prepareSides checks the base out, if there is one, and sets both sides up.
@@ -62,21 +61,8 @@ func (e *Experiment) checkOut(ctx context.Context, dir string) error {
 	if e.unlock, err = lock(filepath.Join(e.Work, "lock")); err != nil {
 		return err
 	}
-	// An interrupted run of release 90c6cc2 or earlier leaves these beside its state.
-	for _, name := range []string{"base", "bin"} {
-		if left := filepath.Join(e.Work, name); host.Exists(left) {
-			if err := repo.RemoveWorktree(ctx, left); err != nil {
-				return err
-			}
-		}
-	}
-	if e.base, err = repo.CheckOut(ctx, dir, e.Commit, e.Same); err != nil || len(e.Same) == 0 {
-		return err
-	}
-	if err := backport(e.base.Top, repo.Top); err != nil {
-		return &EnvironmentError{Err: err}
-	}
-	return nil
+	e.base, err = repo.CheckOut(ctx, dir, e.Commit, e.Same)
+	return err
 }
 
 // dropUnselected forgets the packages without a selected benchmark, so that they are

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 // A token is a scalar, or the start or end of a collection. Tags are dropped.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 // An endless reader repeats a text, and counts the bytes that it has returned.

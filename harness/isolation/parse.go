@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 // A SyntaxError describes an error in a history file, and its position.

@@ -2,6 +2,7 @@ package mvcc
 
 import (
 	"fmt"
+	"math"
 	"runtime"
 
 	"xidlab/core"
@@ -16,8 +17,7 @@ func (t *Txn[V]) open() (_ core.Session, err error) {
 	if t.s.sessions == nil {
 		return core.Open(t.s.m), nil
 	}
-	// The gate builds this file on releases without core.MaxOpen.
-	if (core.SessionsOnly{Design: t.s.sessions}).MaxOpen() > 0 {
+	if core.MaxOpen(t.s.m) < math.MaxInt {
 		defer func() {
 			switch p := recover().(type) {
 			case nil:

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"unicode"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 	"xidlab/internal/textfile"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"xidlab/harness/atomicfile"
 	"xidlab/harness/internal/wire"
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 // The file format, version 1. All integers are unsigned varints of

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 // A limit protects the memory only if the reader checks it before it allocates.

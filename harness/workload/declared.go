@@ -1,13 +1,13 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 )
-
-// The gate builds this package in older commits, so it names neither core.Lagger nor core.Limiter.
 
 func unwrapped(m core.Manager) core.Manager {
 	if p, ok := m.(Proxy); ok {
@@ -19,8 +19,8 @@ func unwrapped(m core.Manager) core.Manager {
 // NeedOpen returns an error that wraps [ErrUnsupported] if m, or the manager behind it, states a
 // limit below n open transactions.
 func NeedOpen(m core.Manager, n int) error {
-	if l, ok := unwrapped(m).(interface{ MaxOpen() int }); ok && l.MaxOpen() > 0 && l.MaxOpen() < n {
-		return fmt.Errorf("room for more than %d open transactions: %w", l.MaxOpen(), ErrUnsupported)
+	if room := core.MaxOpen(unwrapped(m)); room < n {
+		return fmt.Errorf("room for more than %d open transactions: %w", room, ErrUnsupported)
 	}
 	return nil
 }
@@ -60,34 +60,16 @@ func (r *mixRun) beginYoung(n int) error {
 	return err
 }
 
-// The wording of internal/horizon.
-const (
-	tooHigh = "too high: vacuum would remove versions that are needed"
-	tooLow  = "too low: look for a guard that was kept; only a core.Lagger may have an inexact horizon"
-)
-
-func horizonLags(m core.Manager) bool {
-	l, ok := unwrapped(m).(interface{ HorizonLags() bool })
-	return ok && l.HorizonLags()
-}
-
 // CheckHorizon calls OldestRequired of an idle manager, and compares the result with the exact
 // horizon. None stands for PeekNext. A manager whose horizon lags may return less.
 func CheckHorizon(m core.Manager, r core.Retainer, exact core.Xid) error {
 	h, required := r.OldestRequired()
-	next, fault := m.PeekNext(), ""
-	if exact == core.None {
-		exact = next
-	}
-	switch {
-	case h > exact:
-		fault = tooHigh
-	case h < exact && !horizonLags(m):
-		fault = tooLow
-	case required != (h < next):
-		fault = "the boolean must say whether it is below PeekNext"
-	default:
+	next, lags := m.PeekNext(), core.HorizonLags(unwrapped(m))
+	exact = cmp.Or(exact, next)
+	flagged := required == (h < next)
+	if flagged && (h == exact || h < exact && lags) {
 		return nil
 	}
-	return fmt.Errorf("OldestRequired = %d, %v, want %d, %v; %s", h, required, exact, exact < next, fault)
+	return fmt.Errorf("OldestRequired = %d, %v, want %d, %v; %s", h, required, exact, exact < next,
+		horizon.Fault(h, exact, flagged, lags))
 }

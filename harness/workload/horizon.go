@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 )
 
 // horizonBatch is the number of transactions in a step of txn-horizon.
@@ -27,7 +28,7 @@ func txnOldestRequired() *Mix {
 					w.broken("OldestRequired went back from %d to %d although no guard or transaction held it back", w.horizon, h)
 				}
 				if alone && (required || h <= x) {
-					w.broken("OldestRequired is %d, %v with nothing open; xid %d has committed; "+tooLow, h, required, x)
+					w.broken("OldestRequired is %d, %v with nothing open; xid %d has committed; "+horizon.TooLow, h, required, x)
 				}
 				w.horizon = h
 			}

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 )
 
 // sessionBatch is the number of transactions in a step of a mix that uses sessions.
@@ -106,7 +107,7 @@ func sessionHorizon() *Mix {
 				x, err := c.session.Begin()
 				w.accepted(err)
 				if x < w.horizon {
-					w.broken("the horizon was %d before xid %d began; "+tooHigh, w.horizon, x)
+					w.broken("the horizon was %d before xid %d began; "+horizon.TooHigh, w.horizon, x)
 				}
 				w.commit(c, x)
 				w.horizon, _ = c.r.OldestRequired()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 )
 
 // NeedPlainCalls returns an error that wraps [ErrUnsupported] if m, or the manager behind it, is a [core.SessionsOnly].
@@ -14,11 +15,9 @@ func NeedPlainCalls(m core.Manager) error {
 	return nil
 }
 
-// needVacuum keeps a workload from timing the constant horizon of an engine that has none. The gate builds this
-// package in older commits, so it can name neither horizon.Absent nor format.Vacuum.
+// needVacuum keeps a workload from timing the constant horizon of an engine that has none.
 func needVacuum(m core.Manager) error {
-	only, _ := core.AsSessionsOnly(unwrapped(m))
-	if engine, ok := only.Design.(interface{ LacksVacuum() bool }); ok && engine.LacksVacuum() {
+	if horizon.Absent(unwrapped(m)) {
 		return fmt.Errorf("a vacuum: %w", ErrUnsupported)
 	}
 	return nil
@@ -53,7 +52,7 @@ func checkIdleHorizon(r *mixRun) ([]Metric, error) {
 	h, _ := r.r.OldestRequired()
 	for _, w := range r.workers {
 		if mark := w.latest(0); w.n > 0 && h <= mark {
-			return nil, fmt.Errorf("without any transaction or guard, Horizon is %d, which is not above the mark %d; %s", h, mark, tooLow)
+			return nil, fmt.Errorf("without any transaction or guard, Horizon is %d, which is not above the mark %d; %s", h, mark, horizon.TooLow)
 		}
 	}
 	return nil, nil

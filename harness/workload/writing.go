@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 )
 
 // pruneEvery is how many transactions of a worker lie between its prunes.
@@ -98,7 +99,7 @@ func retain() *Mix {
 			x := c.m.Begin()
 			w.committed(x, c.m.Commit(x))
 			if h := w.collect(c); h > x {
-				w.broken("OldestRequired is %d, though committed xid %d is invisible to a live guard; "+tooHigh, h, x)
+				w.broken("OldestRequired is %d, though committed xid %d is invisible to a live guard; "+horizon.TooHigh, h, x)
 			}
 			if g.Includes(x) {
 				w.broken("a guard includes xid %d, which began after it", x)

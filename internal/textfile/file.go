@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 // Extensions are those of the compressed formats that [NewReader] reads.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 	"xidlab/internal/test/testfile"
 )
 

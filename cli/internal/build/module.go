@@ -40,7 +40,6 @@ type Module struct {
 	env           []string // see leaveCache
 	temp          string
 	cache         string // keeps the copies of libraries, so that they are compiled only once; or ""
-	sessionsOnly  bool
 }
 
 // Open returns the module that contains dir. Its builds use the given additional build tags and environment
@@ -88,16 +87,6 @@ func (m *Module) Provides(ctx context.Context, pkg string) error {
 // Complete makes the dependencies of xbench available to the module. A module that imports only
 // xidlab/core does not list these dependencies, so Complete adds them to a copy of its go.mod.
 func (m *Module) Complete(ctx context.Context) error {
-	err := m.complete(ctx)
-	m.sessionsOnly = err == nil && m.Provides(ctx, "xidlab/variants/internal/slots") == nil
-	return err
-}
-
-// HasSessionsOnly reports whether the module's version of xidlab has the variants that offer only
-// sessions. That version may be older than this program. Call Complete first.
-func (m *Module) HasSessionsOnly() bool { return m.sessionsOnly }
-
-func (m *Module) complete(ctx context.Context) error {
 	err := m.Provides(ctx, "xidlab/cli")
 	// -mod=mod would ignore a vendor folder, and any patches in it.
 	if err == nil || m.inWorkspace() || isDir(filepath.Join(filepath.Dir(m.goMod), "vendor")) {

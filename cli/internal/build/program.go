@@ -93,7 +93,7 @@ func importPaths(designs []Design) (paths []string) {
 // addMain adds a main package for the target to files, and returns its folder.
 func (m *Module) addMain(files map[string][]byte, target instrument.Target, designs []Design, unchecked map[string][]string) string {
 	dir := filepath.Join(m.importer(designs), "xbench-main")
-	files[filepath.Join(dir, "main.go")] = mainSource(target.Main(), m.HasSessionsOnly(), designs, unchecked)
+	files[filepath.Join(dir, "main.go")] = mainSource(target.Main(), designs, unchecked)
 	return dir
 }
 
@@ -126,7 +126,7 @@ func (m *Module) importer(designs []Design) string {
 	return dir
 }
 
-func mainSource(library string, hasSessionsOnly bool, designs []Design, unchecked map[string][]string) []byte {
+func mainSource(library string, designs []Design, unchecked map[string][]string) []byte {
 	var imports, list, openers strings.Builder
 	var names []string
 	for i, d := range designs {
@@ -142,14 +142,11 @@ func mainSource(library string, hasSessionsOnly bool, designs []Design, unchecke
 		}
 	}
 	imports.WriteString(adapterImport(designs...))
-	builtIn := "variants.All"
-	if hasSessionsOnly { // a design replaces the one that has its name
-		imports.WriteString("\t\"slices\"\n")
-		builtIn = fmt.Sprintf("slices.DeleteFunc(slices.Concat(variants.All, variants.SessionsOnly), func(v variants.Variant) bool { return slices.Contains(%#v, v.Name) })", names)
-	}
 	return fmt.Appendf(nil, `package main
 
 import (
+	"slices"
+
 	library %q
 	"xidlab/core"
 	"xidlab/variants"
@@ -160,10 +157,11 @@ var _ core.Manager
 %s
 
 func main() {
-	library.Main(append(%s,
+	replaced := func(v variants.Variant) bool { return slices.Contains(%#v, v.Name) }
+	library.Main(append(slices.DeleteFunc(slices.Concat(variants.All, variants.SessionsOnly), replaced),
 %s	))
 }
-`, library, &imports, &openers, builtIn, &list)
+`, library, &imports, &openers, names, &list)
 }
 
 // opened returns the source of a function that takes the results of either form of New. The gate

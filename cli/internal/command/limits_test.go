@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/exit"
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 	"xidlab/internal/test/testfile"
 )
 

@@ -15,7 +15,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/test/testfile"

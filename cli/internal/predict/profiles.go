@@ -12,7 +12,7 @@ import (
 	"strings"
 	"unicode"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 	"xidlab/internal/machine"
 	"xidlab/internal/textfile"
 )

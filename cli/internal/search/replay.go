@@ -16,7 +16,7 @@ import (
 	"xidlab/harness/atomicfile"
 	"xidlab/harness/explore"
 	"xidlab/internal/format"
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 	"xidlab/internal/sched"
 	"xidlab/internal/textfile"
 	"xidlab/variants"

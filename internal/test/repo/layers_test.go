@@ -7,13 +7,10 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
-
-	"xidlab/internal/test/testfile"
 )
 
 // layers is the architecture: a package on the left may import, from this
@@ -26,10 +23,6 @@ import (
 //
 // harness/mvcc: its latches are those that the explorer schedules, and it has
 // invariants of its own: it is what is tested there, as variants are.
-//
-// harness: the gate copies harness and the folders in gateSame (cli/internal/command/gatecmd/gate.go) into the
-// base commit, and builds harness/gate/workloads there. That package and its imports may therefore use
-// only those folders and the packages of the first release. TestGateBuildsInOldCommits enforces this.
 //
 // harness/record: its stamps need the same fences as the hardware clock.
 //
@@ -96,12 +89,12 @@ internal/scorecard         : harness/result harness/summary internal/format inte
 sim/simulator              : internal/lifecycle internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
-internal/format/limit      :
+internal/limit      :
 internal/parameter         : internal/format
 internal/gotool            :
 internal/revision          :
 internal/cgroup            :
-internal/textfile          : internal/format/limit
+internal/textfile          : internal/limit
 internal/spill             :
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
@@ -138,12 +131,12 @@ harness/gate/workloads     : core harness/* internal/oltp
 harness/gate               : harness/* internal/format
 harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
-harness/result             : core harness/* internal/cgroup internal/format internal/textfile internal/format/limit
+harness/result             : core harness/* internal/cgroup internal/format internal/textfile internal/limit
 harness/summary            : harness/* internal/format internal/rank
 harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/parameter internal/scaling
 harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/tabulate internal/scaling
-harness/workload           : core harness/* internal/format internal/lag internal/oltp/cpuwork internal/parameter
-harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/lag internal/textfile internal/format/limit
+harness/workload           : internal/horizon core harness/* internal/format internal/lag internal/oltp/cpuwork internal/parameter
+harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/lag internal/textfile internal/limit
 harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/badger/internal/managed : variants/pipeline
 example/store              : core variants/epoch
@@ -152,7 +145,7 @@ docs/figures               :
 paper                      : variants harness harness/* internal/format internal/parameter internal/revision internal/scaling internal/scorecard internal/verdict internal/tabulate
 cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
-cli/internal/predict       : internal/textfile internal/machine internal/machine/job internal/format internal/parameter harness/evidence harness/result harness/stats internal/format/limit
+cli/internal/predict       : internal/textfile internal/machine internal/machine/job internal/format internal/parameter harness/evidence harness/result harness/stats internal/limit
 cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/horizon internal/lag internal/lifecycle
@@ -160,13 +153,13 @@ cli/internal/scale         : core internal/calllog internal/horizon internal/lif
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard internal/verdict
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
 cli/internal/render        : cli/internal/workloads core/coretest internal/calllog harness harness/* internal/format internal/oltp internal/parameter internal/scaling
-cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter internal/textfile internal/format/limit
+cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter internal/textfile internal/limit
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool internal/parameter internal/revision harness/gate/workloads sim/*
 cli/internal/command/exit    : harness
 cli/internal/command/flagset : harness/workload cli/internal/command/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/rank internal/recorder internal/scaling internal/scorecard internal/verdict internal/stack internal/parameter internal/format/limit
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/rank internal/recorder internal/scaling internal/scorecard internal/verdict internal/stack internal/parameter internal/limit
 cli/internal/command       : variants harness/workload cli/internal/command/*
 cli/xidtest                : core core/timestamp core/xids variants harness/stress cli/internal/build cli/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
 cli                        : variants cli/internal/command
@@ -214,41 +207,6 @@ func TestLayers(t *testing.T) {
 	}
 	if files < 10 {
 		t.Errorf("read only %d source files; the walk is broken", files)
-	}
-}
-
-// TestGateBuildsInOldCommits follows the imports of the benchmarks that the gate builds in its base commit.
-func TestGateBuildsInOldCommits(t *testing.T) {
-	atRoot(t)
-	same := regexp.MustCompile(`var gateSame = [^}]*`).FindString(testfile.Read(t, "cli/internal/command/gatecmd/gate.go"))
-	// Every release has these. The base uses its own copies, and they import what the base has.
-	released := []string{"core", "core/spec", "core/ssi", "variants", "variants/rwmutex", "internal/sync", "internal/sync/atomic", "internal/invariants"}
-	reached := []string{"harness/gate/workloads"}
-	for i := 0; i < len(reached); i++ {
-		pkg, err := build.ImportDir(reached[i], 0)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if i == 0 {
-			pkg.Imports = slices.Concat(pkg.Imports, pkg.TestImports, pkg.XTestImports)
-		}
-		for _, imp := range pkg.Imports {
-			local, isLocal := strings.CutPrefix(imp, "xidlab/")
-			top, _, _ := strings.Cut(local, "/")
-			if strings.Contains(same, strconv.Quote(path.Dir(local))) {
-				top = path.Dir(local)
-			}
-			switch {
-			case !isLocal || slices.Contains(released, local) || slices.Contains(reached, local):
-			case strings.Contains(same, strconv.Quote(local)) || strings.Contains(same, strconv.Quote(top)):
-				reached = append(reached, local)
-			default:
-				t.Errorf("%s imports %s, which an old commit may lack: move it below harness, or add it to gateSame", reached[i], local)
-			}
-		}
-	}
-	if !slices.Contains(reached, "harness/workload") {
-		t.Errorf("the imports reach only %v", reached)
 	}
 }
 

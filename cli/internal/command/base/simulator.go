@@ -18,7 +18,6 @@ import (
 type Simulator struct {
 	Run      predict.Simulator
 	Variants []string
-	Sessions bool // its version of xidlab has the workloads of sessions
 	Close    func()
 }
 
@@ -59,18 +58,12 @@ func (s *Simulator) build(ctx context.Context, inv *Invocation, f *SimulatorFlag
 	if err := m.Complete(ctx); err != nil {
 		return "", err
 	}
-	if f.Work && m.Provides(ctx, "xidlab/internal/oltp/cpuwork") != nil {
-		return "", fmt.Errorf("the module in %s requires an xidlab that cannot simulate work: upgrade it", m.Dir)
-	}
 	// The simulator is a program of its own, which has only the variants of xidlab and of -with.
 	compiledIn := slices.DeleteFunc(slices.Clone(inv.Variants), BuiltIn)
-	inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool { return !BuiltIn(v) || SessionsOnly(v) && !m.HasSessionsOnly() })
-	// The waits of pipeline are slow to simulate, so without work it must be named. The module may require a
-	// release without it.
-	if f.Variant == "" && !f.Work || m.Provides(ctx, "xidlab/variants/pipeline") != nil {
+	inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool { return !BuiltIn(v) })
+	if f.Variant == "" && !f.Work { // the waits of pipeline are slow to simulate, so it must be named
 		inv.Variants = slices.DeleteFunc(inv.Variants, HasTimestamps)
 	}
-	s.Sessions = m.HasSessionsOnly()
 	designs, err := inv.AddDesigns(ctx, m, requests, true)
 	if err != nil {
 		return "", err
@@ -87,10 +80,7 @@ func (s *Simulator) build(ctx context.Context, inv *Invocation, f *SimulatorFlag
 	if err != nil {
 		return "", err
 	}
-	// The simulators of the releases without xidtest look a variant up only by its plain name.
-	if s.Variants = namesOf(chosen); slices.ContainsFunc(s.Variants, tunesBuiltIn) && m.Provides(ctx, "xidlab/cli/xidtest") != nil {
-		return "", fmt.Errorf("the module in %s requires an xidlab that cannot simulate parameters: upgrade it", m.Dir)
-	}
+	s.Variants = namesOf(chosen)
 	exe, uncharged, err := m.Simulator(ctx, designs)
 	for _, d := range designs {
 		i := slices.IndexFunc(inv.Variants, func(v variants.Variant) bool { return v.Name == d.Variant })

@@ -20,7 +20,7 @@ import (
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
 	"xidlab/internal/format"
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 // historyExt is the extension of recordings.

@@ -15,7 +15,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 	"xidlab/internal/sched"
 	"xidlab/internal/textfile"
 )

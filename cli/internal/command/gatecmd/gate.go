@@ -37,11 +37,6 @@ const (
 	gatePackage = "./harness/gate/workloads" // the workloads of xbench as benchmarks
 )
 
-// gateSame are the folders that are the working tree's on both sides: the harness, which does
-// the measuring, and the helpers that gatePackage imports and an older base may lack.
-var gateSame = []string{"harness", "internal/format", "internal/lag", "internal/oltp", "internal/parameter",
-	"internal/test/testfile", "internal/test/testsize"}
-
 func Command(inv *base.Invocation) *ffcli.Command {
 	f := &gateFlags{}
 	fs := flagset.New("gate", &inv.Help)
@@ -149,10 +144,9 @@ func (f *gateFlags) options(ctx context.Context, inv *base.Invocation, fs *flag.
 	if len(f.with) > 0 && f.setup != "" { // only complete sources show which interface a design has
 		o.AfterSetup = func(o *gate.Options) error { return cmp.Or(f.verifyDesigns(ctx), choose(o)) }
 	}
-	if _, outside := ownModule(dir); outside == nil && f.pkg == "" && f.base != "" {
-		o.Same = gateSame
-		if f.variant == "" {
-			o.MayBeNew = ofUnreleased
+	if root, outside := ownModule(dir); outside == nil && f.pkg == "" && f.base != "" {
+		if o.Same, err = sameFolders(root); err != nil {
+			return nil, nil, exit.UsageError(fmt.Errorf("the working tree does not build: %w", err))
 		}
 	}
 	if f.pkg == "" && f.workload == "" && !f.brief() {

@@ -132,9 +132,8 @@ func (f *gateFlags) loads() (names, twoThreads []string, err error) {
 	return names, twoThreads, err
 }
 
-// optional reports whether a default benchmark may go without a verdict. A job whose budget is just enough for the
-// defaults of release 9177428 must still be able to pass. So this applies to rankedLoads, except for those workloads
-// through sessions that a design with only sessions cannot do without.
+// optional reports whether a default benchmark may go without a verdict. That applies to rankedLoads, except for those
+// workloads through sessions that a design with only sessions cannot do without.
 func (f *gateFlags) optional(b gate.Benchmark) bool {
 	load, variant, _ := strings.Cut(strings.TrimPrefix(b.Bench, "BenchmarkWorkload/"), "/variant=")
 	onlySessions := hasOnlySessions(variant) ||

@@ -90,7 +90,7 @@ func TestOptionalDefaults(t *testing.T) {
 
 func TestOnlyBuiltInBenchmarksDeclareWhatTheyUse(t *testing.T) {
 	_, o, _, err := parseGate(t, commandtest.Invocation(nil, nil), "-base HEAD -pkg .")
-	if err != nil || !o.Reach || o.ReadsNoFiles || o.Uncalled != nil || o.MayBeNew != nil || o.Optional != nil {
+	if err != nil || !o.Reach || o.ReadsNoFiles || o.Uncalled != nil || o.Optional != nil {
 		t.Errorf("%+v, %v", o, err)
 	}
 	if _, o, _, err = parseGate(t, commandtest.Invocation(nil, nil), "-base HEAD"); err != nil || !o.ReadsNoFiles {
@@ -106,8 +106,8 @@ func TestOnlyBuiltInBenchmarksDeclareWhatTheyUse(t *testing.T) {
 		known := slices.DeleteFunc(slices.Compact(got), func(name string) bool { // a contributor may add variants
 			return !strings.Contains("rwmutex sharded epoch procarray readview commitcache osic hekaton", name)
 		})
-		if strings.Join(known, " ") != want || o.MayBeNew(b) != (want != "") {
-			t.Errorf("%s never calls %v, and may be new: %v", variant, known, o.MayBeNew(b))
+		if strings.Join(known, " ") != want {
+			t.Errorf("%s never calls %v", variant, known)
 		}
 	}
 }

@@ -85,13 +85,12 @@ func (f *gateFlags) gated(inv *base.Invocation) (names, packages []string, err e
 	chosen, err := inv.ChosenVariants(f.variant)
 	for _, v := range chosen {
 		if base.BuiltIn(v) && base.SessionsOnly(v) && f.variant == "" && (f.brief() || base.HasTimestamps(v)) {
-			// The released commits lack pipeline, and must remain usable as a base with the same budget.
-			continue
+			continue // the default budget has no room for it
 		}
 		if !base.BuiltIn(v) || base.Tuned(v.Name) {
 			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with or -pkg, or choose others with -variant", v.Name)
 		}
-		if !unreleased(v) || f.variant != "" || !f.quick {
+		if !beyondQuick(v) || f.variant != "" || !f.quick {
 			names = append(names, v.Name)
 		}
 	}
@@ -110,9 +109,8 @@ func (f *gateFlags) modelNotes(inv *base.Invocation) []string {
 	return base.DesignsOf(inv.Variants).ModelNote(names)
 }
 
-// unreleased reports whether the released xidlab lacks v, a built-in variant. The release must
-// remain usable as a base without -allow-new, and -quick must still fit its budget.
-func unreleased(v variants.Variant) bool { return v.Models != "" || v.NeedsHardwareClock() }
+// beyondQuick reports whether -quick leaves out v, a built-in variant, in order to fit its budget.
+func beyondQuick(v variants.Variant) bool { return v.Models != "" || v.NeedsHardwareClock() }
 
 var builtIn = slices.Concat(variants.All, variants.SessionsOnly)
 
@@ -121,12 +119,6 @@ func variantOf(b gate.Benchmark) int {
 	return slices.IndexFunc(builtIn, func(v variants.Variant) bool {
 		return strings.HasSuffix(b.Bench, "/variant="+v.Name)
 	})
-}
-
-// ofUnreleased reports whether a built-in benchmark runs an unreleased variant.
-func ofUnreleased(b gate.Benchmark) bool {
-	i := variantOf(b)
-	return i >= 0 && unreleased(builtIn[i])
 }
 
 // designPackages returns the package that declares the manager of each variant in builtIn.

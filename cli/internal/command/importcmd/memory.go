@@ -8,7 +8,7 @@ import (
 	"github.com/KimMachineGun/automemlimit/memlimit"
 	"github.com/prometheus/procfs"
 
-	"xidlab/internal/format/limit"
+	"xidlab/internal/limit"
 )
 
 func init() { limit.Memory = importMemory }

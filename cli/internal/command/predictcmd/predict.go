@@ -209,9 +209,6 @@ func sweep(ctx context.Context, inv *base.Invocation, f *predictFlags, s predict
 		return err
 	}
 	defer sim.Close()
-	if f.workload == "" && !sim.Sessions {
-		workloads = slices.DeleteFunc(workloads, func(w predict.Workload) bool { return w.Name == predictedSessions })
-	}
 	p, err := predict.Sweep(ctx, sim.Run, s, sim.Variants, workloads, cores)
 	if err == nil && f.Work && !flagset.IsSet(f.set, "machine") {
 		err = addProfiles(ctx, p, sim, s, withWork, cores)

@@ -24,7 +24,7 @@ func (r *Repo) clone(ctx context.Context, dir, commit string) error {
 		if ctx.Err() == nil && host.Exists(filepath.Join(dir, ".git")) {
 			err = fmt.Errorf("the post-checkout hook failed: %w; fix the hook, or disable hooks with %s", err, withoutHooks)
 		}
-		return errors.Join(err, r.RemoveWorktree(context.WithoutCancel(ctx), dir))
+		return errors.Join(err, r.removeWorktree(context.WithoutCancel(ctx), dir))
 	}
 	linked, err := otherGit(context.WithoutCancel(ctx), dir, "rev-parse", "--absolute-git-dir")
 	if err != nil {

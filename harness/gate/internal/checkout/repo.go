@@ -104,9 +104,9 @@ func (r *Repo) files(ctx context.Context, args ...string) ([]string, error) {
 	return strings.FieldsFunc(out, func(c rune) bool { return c == 0 }), err
 }
 
-// RemoveWorktree removes a linked working tree, or what is left of it. It does not prune, because
+// removeWorktree removes a linked working tree, or what is left of it. It does not prune, because
 // the user's other working trees may be on a disk that is not mounted.
-func (r *Repo) RemoveWorktree(ctx context.Context, dir string) error {
+func (r *Repo) removeWorktree(ctx context.Context, dir string) error {
 	// Git refuses a folder that it does not know as a working tree. That is removed all the same.
 	_, _ = git(ctx, r.Top, "worktree", "remove", "--force", "--force", dir)
 	if ctx.Err() != nil {

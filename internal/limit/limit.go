@@ -31,8 +31,8 @@ var (
 
 var ErrExceeded = errors.New("exceeds the limit")
 
-// Memory returns the available memory, or 0 if it is unknown. The command sets it, because the gate builds this
-// package in old commits, which lack the libraries for that.
+// Memory returns the available memory, or 0 if it is unknown. The command sets it, so that a test with xidtest
+// does not compile the libraries for that.
 var Memory = func() int64 { return 0 }
 
 var growth = sync.OnceValue(func() int64 { return max(cmp.Or(Memory(), 16<<30)>>31, 1) })
