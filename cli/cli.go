@@ -11,6 +11,10 @@ import (
 
 	"xidlab/cli/internal/command"
 	"xidlab/variants"
+
+	// Generated code imports these, so go mod tidy and go mod vendor must keep them.
+	_ "xidlab/harness/gate/workloads"
+	_ "xidlab/sim/simulator"
 )
 
 // Main runs the xbench command line in os.Args on the given variants and exits

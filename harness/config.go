@@ -6,9 +6,9 @@ import (
 	"math"
 	"time"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/pin"
 )
 
 // A Config specifies what to measure. [Measure] does not modify it.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // TestMakeRoom: what is allocated after it, and a collection, is mapped.

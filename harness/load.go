@@ -3,7 +3,7 @@ package harness
 import (
 	"time"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // loadPeriod is long enough for the kernel's accounts of CPU time, which advance in steps of 10 ms.

@@ -9,16 +9,14 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/pin"
 )
-
-// ErrBroken is wrapped by the error of Measure if a variant violated the contract.
-var ErrBroken = errors.New("contract violation")
 
 // sampleEvery is how many calls lie between those that are timed, in slices for
 // latencies. It is a prime, lest it fall into step with a workload.
@@ -43,7 +41,7 @@ const retainedEvery = 16
 //
 // If ctx ends, Measure returns its error within one sample, and rec holds the results so far. If a
 // variant violates the contract, Measure omits that case, measures the others, and returns an error
-// that wraps [ErrBroken]. Any other error means that no useful measurement is possible on this
+// that wraps [exit.ErrBroken]. Any other error means that no useful measurement is possible on this
 // machine.
 //
 // If rec already has results, as after [result.Resume], Measure measures only the missing rounds and
@@ -80,7 +78,7 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 		}
 	}
 	if err == nil && len(m.broken) > 0 {
-		err = fmt.Errorf("%w: %w", ErrBroken, errors.Join(m.broken...))
+		err = fmt.Errorf("%w: %w", exit.ErrBroken, errors.Join(m.broken...))
 	}
 	return m.notes, err
 }
@@ -268,7 +266,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 			return nil
 		case errors.Is(err, ErrStuck) && ctx.Err() == nil && c.manager != nil:
 			m.rec.Fail(&c.row, err)
-			return fmt.Errorf("%w: %s: %w", ErrBroken, c.row.Name(), err)
+			return fmt.Errorf("%w: %s: %w", exit.ErrBroken, c.row.Name(), err)
 		case err != nil:
 			if ctx.Err() != nil {
 				return ctx.Err()

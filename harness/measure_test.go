@@ -14,9 +14,10 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants/rwmutex"
 )
@@ -271,8 +272,8 @@ func TestBrokenPromises(t *testing.T) {
 		{"moody", "", func() core.Manager { return moody{rwmutex.New(), n} }},
 		{"bare", "", func() core.Manager { return bare{rwmutex.New()} }},
 	}, "txn", "rollback"))
-	if !errors.Is(err, ErrBroken) {
-		t.Fatalf("got %v, want ErrBroken", err)
+	if !errors.Is(err, exit.ErrBroken) {
+		t.Fatalf("got %v, want exit.ErrBroken", err)
 	}
 	for _, want := range []string{"Txn/variant=hasty/threads=1/", "Txn/variant=hasty/threads=2/", "does not include xid", "moody", "panic: moody"} {
 		if !strings.Contains(err.Error(), want) {
@@ -309,8 +310,8 @@ func TestBrokenLater(t *testing.T) {
 	perRound := len(references(1)) + 1
 	cfg.Progress = func(p Progress) { saved = p.Done >= perRound } // after each round
 	r, _, err := measure(t, t.Context(), cfg)
-	if !errors.Is(err, ErrBroken) {
-		t.Fatalf("got %v, want ErrBroken", err)
+	if !errors.Is(err, exit.ErrBroken) {
+		t.Fatalf("got %v, want exit.ErrBroken", err)
 	}
 	if row := rowOf(r, "txn", "late", 1); row == nil || len(row.Slices) != 0 {
 		t.Errorf("row %+v, want one without slices", row)
@@ -415,7 +416,7 @@ func TestStuckWorkers(t *testing.T) {
 		open := func() core.Manager { return stuck{rwmutex.New(), t.Context().Done()} }
 		_, _, err = measure(t, t.Context(), small(t, []Variant{{"stuck", "", open}}, "txn"))
 	})
-	if !errors.Is(err, ErrBroken) || !errors.Is(err, ErrStuck) || !strings.Contains(err.Error(), "variant=stuck") {
+	if !errors.Is(err, exit.ErrBroken) || !errors.Is(err, ErrStuck) || !strings.Contains(err.Error(), "variant=stuck") {
 		t.Errorf("got %v, want that workers of the variant make no progress", err)
 	}
 }

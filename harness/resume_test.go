@@ -10,6 +10,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/variants/rwmutex"
 )
 
@@ -146,8 +147,8 @@ func TestResumeKeepsAFailure(t *testing.T) {
 	rec := newRecorder(t, t.TempDir(), cfg)
 	for range 2 {
 		_, err := Measure(t.Context(), cfg, rec)
-		if !errors.Is(err, ErrBroken) {
-			t.Errorf("got %v, want ErrBroken", err)
+		if !errors.Is(err, exit.ErrBroken) {
+			t.Errorf("got %v, want exit.ErrBroken", err)
 		}
 		if rec, err = result.Resume(rec.JSONPath()); err != nil {
 			t.Fatal(err)

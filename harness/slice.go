@@ -14,9 +14,9 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"xidlab/core"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/pin"
 )
 
 // A sliceRun is one measured window of one load on one manager.

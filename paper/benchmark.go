@@ -18,10 +18,10 @@ import (
 
 	"golang.org/x/perf/benchfmt"
 
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/evidence"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/atomicfile"
+	"xidlab/internal/pin"
 	"xidlab/internal/revision"
 )
 

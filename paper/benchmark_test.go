@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/pin"
 	"xidlab/harness/report/sample"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 )
 

@@ -28,7 +28,7 @@ import (
 	"strings"
 	"syscall"
 
-	"xidlab/harness/atomicfile"
+	"xidlab/internal/atomicfile"
 )
 
 // Exit codes: those of xbench.

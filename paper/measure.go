@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/atomicfile"
+	"xidlab/internal/atomicfile"
 	"xidlab/internal/revision"
 )
 

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"xidlab/harness/atomicfile"
+	"xidlab/internal/atomicfile"
 )
 
 // mutexFolder holds copies of the variants that use a sync.RWMutex, in which that lock is a

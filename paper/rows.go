@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"xidlab/harness/compare"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/pin"
 )
 
 const (

@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/atomicfile"
 	ranking "xidlab/internal/verdict"
 )
 

@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/atomicfile"
+	"xidlab/internal/atomicfile"
 )
 
 // The texts that have generated parts; of the notes in docs those that use them.

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"xidlab/cli/internal/build"
+	"xidlab/internal/build"
 )
 
 // logFlag makes a test write its reads into a file.

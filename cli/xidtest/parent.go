@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/build"
+	"xidlab/internal/build"
 	"xidlab/internal/format"
 )
 

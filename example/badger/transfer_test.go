@@ -1,3 +1,5 @@
+//go:build unix
+
 package badger
 
 import (
@@ -12,11 +14,11 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"text/tabwriter"
 	"time"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 )
@@ -117,11 +119,11 @@ func sample(b *testing.B, x mix, ops []operation, m manager, seed uint64) (rate,
 	runtime.GC()
 	for _, length := range []time.Duration{ramp, window} {
 		var stop atomic.Bool
-		began, before := time.Now(), pin.ProcessUsage()
+		began, before := time.Now(), cpuTime(b)
 		time.AfterFunc(length, func() { stop.Store(true) })
 		commits, failure := x.drive(s, ops, 2*seed+uint64(length/window), func(int) bool { return !stop.Load() })
 		rate = float64(commits) / time.Since(began).Seconds()
-		cpu, err = pin.ProcessUsage().Sub(before).CPU.Seconds()/float64(commits), cmp.Or(err, failure)
+		cpu, err = (cpuTime(b)-before).Seconds()/float64(commits), cmp.Or(err, failure)
 	}
 	if err := cmp.Or(err, s.close()); err != nil {
 		b.Fatalf("%s on %s: %v", m.name, x.name(), err)
@@ -201,6 +203,15 @@ func lab(b *testing.B, workload string, work time.Duration) step {
 }
 
 // ratio summarizes the ratios of paired samples.
+// cpuTime returns what this process has used so far.
+func cpuTime(b *testing.B) time.Duration {
+	var used syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &used); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
+}
+
 func ratio(a, b []float64) stats.Summary { return stats.Summarize(paired(a, b)) }
 
 func paired(a, b []float64) []float64 {

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/pin"
 )
 
 // row makes a row whose slices have those nanoseconds per op.

@@ -3,9 +3,9 @@ package costs
 import (
 	"fmt"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/pin"
 )
 
 // A Verdict says whether an operation met its performance target.

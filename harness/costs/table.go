@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/pin"
 )
 
 // Write writes the machine's primitive costs and a block of lines for each variant, followed by the

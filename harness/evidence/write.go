@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"reflect"
 
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/result"
+	"xidlab/internal/atomicfile"
 )
 
 // Write writes f into the machine's folder under dir and returns its path. It sets Schema and replaces

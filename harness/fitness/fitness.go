@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/pin"
 )
 
 // A Level says how bad a finding is.

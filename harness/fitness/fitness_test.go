@@ -7,8 +7,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/pin"
 )
 
 // fit returns a bare machine of two cores that is fit for measuring, and its files.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"xidlab/harness/gate/internal/repotest"
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

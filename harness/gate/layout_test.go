@@ -13,7 +13,7 @@ import (
 
 	"github.com/aclements/go-moremath/stats"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"os"
 
-	"xidlab/harness/atomicfile"
+	"xidlab/internal/atomicfile"
 )
 
 // Save writes the state atomically: after an error the file is unchanged.

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"xidlab/harness/gate/internal/host"
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 )
 

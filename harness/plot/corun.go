@@ -3,10 +3,10 @@ package plot
 import (
 	"fmt"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/pin"
 )
 
 // corun draws which figures can be trusted: of each row the share of a CPU that the

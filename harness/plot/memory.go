@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/pin"
 )
 
 // memory draws what is allocated and kept, and what the garbage collector costs where

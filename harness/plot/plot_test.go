@@ -12,8 +12,8 @@ import (
 
 	gonum "gonum.org/v1/plot"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/pin"
 )
 
 // outline describes the structure of charts in a few lines.

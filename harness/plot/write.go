@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"xidlab/harness/atomicfile"
+	"xidlab/internal/atomicfile"
 )
 
 // Write draws charts into the files BASE-NAME.svg and BASE-NAME.png, replacing each atomically, and

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 	"xidlab/internal/recorder"
 	"xidlab/internal/tsc"
 )

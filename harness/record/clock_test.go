@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 )
 

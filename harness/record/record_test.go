@@ -10,8 +10,8 @@ import (
 	"xidlab/core"
 	"xidlab/core/spec"
 	"xidlab/harness/history"
-	"xidlab/harness/pin"
 	"xidlab/harness/workload"
+	"xidlab/internal/pin"
 	"xidlab/variants/rwmutex"
 )
 

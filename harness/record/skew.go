@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // An interval bounds how far a CPU's counter is ahead of another's, in ticks.

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/perf/benchfmt"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // WriteBench writes the run in the Go benchmark format: one line per sample, under a name such as

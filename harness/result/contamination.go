@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // A Contamination records the external load during a sample. A value that the system does not report

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // waiting returns a sample of 5 ms in which some of n pinned workers each wait so long for a CPU.

@@ -15,8 +15,8 @@ import (
 	"strings"
 	"unicode"
 
-	"xidlab/harness/pin"
 	"xidlab/internal/cgroup"
+	"xidlab/internal/pin"
 )
 
 // An Env describes the machine on which a run was measured. A value that cannot be determined is

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 type fakeClock struct{ pin.Clock }

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // sampleRun is a small run with made-up figures: 2 threads, three variants, a

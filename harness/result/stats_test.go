@@ -7,7 +7,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // row makes a row whose slices have those nanoseconds per op.

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/pin"
 	"xidlab/internal/format"
+	"xidlab/internal/pin"
 )
 
 // Marks of rows with a footnote.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"xidlab/harness/atomicfile"
+	"xidlab/internal/atomicfile"
 	"xidlab/internal/textfile"
 )
 

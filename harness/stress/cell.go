@@ -11,12 +11,12 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/history"
-	"xidlab/harness/pin"
 	"xidlab/harness/record"
 	"xidlab/harness/workload"
 	"xidlab/internal/calllog"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/onerow"
+	"xidlab/internal/pin"
 	"xidlab/internal/sched"
 	"xidlab/internal/stack"
 )

@@ -14,11 +14,11 @@ import (
 	"xidlab/core"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
-	"xidlab/harness/pin"
 	"xidlab/harness/record"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants/rwmutex"
 )

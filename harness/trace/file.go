@@ -11,8 +11,8 @@ import (
 	"os"
 	"time"
 
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/internal/wire"
+	"xidlab/internal/atomicfile"
 	"xidlab/internal/limit"
 )
 

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/core/timestamp"
@@ -19,6 +18,7 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
+	"xidlab/internal/exit"
 )
 
 // usable checks that a command refuses each workload that it cannot use with the reason, and returns the others.

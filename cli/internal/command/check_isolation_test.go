@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
 

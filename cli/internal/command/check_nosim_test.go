@@ -5,7 +5,7 @@ package command
 import (
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 )
 
 // TestCheckMutantNeedsSim: how to run it is said.

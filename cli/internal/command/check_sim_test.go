@@ -17,11 +17,11 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/search"
 	"xidlab/core"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 )

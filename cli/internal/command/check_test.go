@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"

@@ -21,7 +21,6 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
 	"xidlab/cli/internal/command/comparecmd"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/explorecmd"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/gatecmd"
@@ -32,6 +31,7 @@ import (
 	"xidlab/cli/internal/command/reportcmd"
 	"xidlab/cli/internal/command/runcmd"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
 	"xidlab/variants"
 )
 

@@ -17,14 +17,13 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/workloads"
-	"xidlab/harness"
-	"xidlab/harness/pin"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
@@ -378,7 +377,7 @@ func TestExitCodes(t *testing.T) {
 		want int
 	}{
 		{nil, exit.OK},
-		{fmt.Errorf("a row: %w", harness.ErrBroken), exit.Failed},
+		{fmt.Errorf("a row: %w", exit.ErrBroken), exit.Failed},
 		{exit.UsageError(errors.New("x")), exit.Usage},
 		{fmt.Errorf("more: %w", exit.EnvironmentError(errors.New("x"))), exit.Environment},
 		{errors.New("something unforeseen"), exit.Environment},

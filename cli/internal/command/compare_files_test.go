@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/compare"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
 

@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
 )

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
 

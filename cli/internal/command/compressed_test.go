@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
 

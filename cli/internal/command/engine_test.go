@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/core"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/spectest"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"

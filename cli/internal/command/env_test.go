@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 )
 
 // TestEnvCheck checks this machine, of which nothing is asserted but that it is

@@ -5,7 +5,7 @@ package command
 import (
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 )
 
 // TestNeedsSim: a program with its own main says how to get its sim build.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 )
 
 // TestExploreUsage: what is wrong on the command line is said in one line, in

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 )
 
 const fallbackNote = "epoch-tsc-logical uses the logical clock, not the hardware clock: the counters drift."

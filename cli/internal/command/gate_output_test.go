@@ -3,7 +3,7 @@ package command
 import (
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 )
 
 func TestBadSteadyStateFlags(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/gate"
-	"xidlab/harness/pin"
+	"xidlab/internal/exit"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

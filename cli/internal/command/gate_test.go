@@ -14,9 +14,9 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/gatecmd"
 	"xidlab/harness/gate"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

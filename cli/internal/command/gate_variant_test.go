@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/gate"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 	"xidlab/internal/limit"
 	"xidlab/internal/test/testfile"
 )

@@ -10,12 +10,12 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/explorecmd"
 	"xidlab/cli/internal/command/gatecmd"
 	"xidlab/cli/internal/command/plotcmd"
 	"xidlab/cli/internal/command/predictcmd"
 	"xidlab/cli/internal/command/runcmd"
+	"xidlab/internal/exit"
 )
 
 // Every flag whose help shows a list must add up.

@@ -12,14 +12,14 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
 	"xidlab/harness"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
+	"xidlab/internal/exit"
+	"xidlab/internal/pin"
 )
 
 // limitedServer has 16 CPUs, a quota of 4 and 768 MiB. Its stages only record in seen what the process may use.

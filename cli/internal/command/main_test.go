@@ -12,9 +12,9 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/explorecmd"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testsize"
 )
 

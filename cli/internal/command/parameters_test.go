@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/workloads"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )

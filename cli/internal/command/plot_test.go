@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
-	"xidlab/harness/pin"
 	"xidlab/harness/plot"
+	"xidlab/internal/exit"
+	"xidlab/internal/pin"
 	"xidlab/variants"
 )
 

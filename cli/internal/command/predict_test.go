@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/machine"
 	"xidlab/internal/test/testfile"
 )

@@ -7,13 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/render"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness/evidence"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/machine"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 )
 

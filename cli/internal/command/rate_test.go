@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 )
 
 func TestRunRate(t *testing.T) {

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
+	"xidlab/internal/exit"
 	"xidlab/variants"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/build"
 	"xidlab/core"
 	"xidlab/harness/result"
+	"xidlab/internal/build"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"

@@ -9,12 +9,12 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/endure"
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
+	"xidlab/internal/exit"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )

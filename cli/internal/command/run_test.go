@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
 

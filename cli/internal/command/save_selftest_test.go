@@ -7,9 +7,9 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
+	"xidlab/internal/exit"
 )
 
 // selfTestFile is a file of a self-test with three runs.

@@ -12,10 +12,10 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/render"
 	"xidlab/cli/internal/search"
 	"xidlab/harness/evidence"
+	"xidlab/internal/exit"
 	"xidlab/variants"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/search"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"

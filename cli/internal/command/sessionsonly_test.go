@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/core"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 	"xidlab/variants/hekaton"

@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/core"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/spectest"
 	"xidlab/internal/test/testfile"

@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/verdict"

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
 )

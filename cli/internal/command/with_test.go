@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/core"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"

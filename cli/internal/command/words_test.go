@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/core/timestamp"
@@ -16,6 +15,7 @@ import (
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
 	"xidlab/internal/calllog"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
 )

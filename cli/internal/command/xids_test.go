@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/core"
 	"xidlab/core/xids"
 	"xidlab/example/mine"
 	"xidlab/example/starter"
 	"xidlab/harness/stress"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"

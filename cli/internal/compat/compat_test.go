@@ -16,13 +16,13 @@ import (
 
 	"xidlab/cli/internal/command"
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/predict"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/history"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"xidlab/cli/internal/limits"
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // Watch returns a function that reports whether other processes and the hypervisor have since

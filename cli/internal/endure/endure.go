@@ -20,10 +20,10 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/pin"
 )
 
 const (

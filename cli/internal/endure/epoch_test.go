@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/mutationtest"
 	"xidlab/variants"
 )

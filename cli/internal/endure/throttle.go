@@ -4,7 +4,7 @@ import (
 	"runtime/metrics"
 	"time"
 
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // A CPUTime has two totals of this process. A quota, a stop signal or another process makes Got fall behind Wanted.

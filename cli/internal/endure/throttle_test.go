@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 // A pausingClock advances in steps of 50 ms, as the time of a throttled process does.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/pin"
 	"xidlab/internal/rank"
 	"xidlab/variants/epoch"
 )

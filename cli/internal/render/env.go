@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"io"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/pin"
 )
 
 // Env writes a description of the machine. order lists the CPUs in the order in which they are

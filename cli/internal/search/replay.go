@@ -13,8 +13,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/explore"
+	"xidlab/internal/atomicfile"
 	"xidlab/internal/format"
 	"xidlab/internal/limit"
 	"xidlab/internal/sched"

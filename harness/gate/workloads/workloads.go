@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/pin"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
 	"xidlab/internal/oltp"
+	"xidlab/internal/pin"
 )
 
 // A Variant is a manager and its name in the benchmarks.

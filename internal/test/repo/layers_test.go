@@ -83,7 +83,7 @@ internal/oltp/cpuwork      : internal/machine/live
 internal/oltp/internal/*   : core
 internal/tabulate          : harness/evidence internal/format
 internal/scaling           : harness/evidence internal/format internal/parameter
-internal/rank              : harness/pin harness/result harness/stats internal/format
+internal/rank              : internal/pin harness/result harness/stats internal/format
 internal/verdict           : harness/result harness/stats internal/format internal/oltp internal/oltp/cpuwork internal/rank internal/parameter
 internal/scorecard         : harness/result harness/summary internal/format internal/oltp internal/parameter internal/rank internal/verdict
 sim/simulator              : internal/lifecycle internal/machine/* variants harness/workload harness/trace harness/trace/replay
@@ -147,21 +147,21 @@ cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/textfile internal/machine internal/machine/job internal/format internal/parameter harness/evidence harness/result harness/stats internal/limit
 cli/internal/limits        : internal/cgroup
-cli/internal/cpuload       : cli/internal/limits harness/pin
-cli/internal/endure        : core harness/pin harness/result internal/horizon internal/lag internal/lifecycle
+cli/internal/cpuload       : cli/internal/limits internal/pin
+cli/internal/endure        : core internal/pin harness/result internal/horizon internal/lag internal/lifecycle
 cli/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard internal/verdict
 cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
 cli/internal/render        : cli/internal/workloads core/coretest internal/calllog harness harness/* internal/format internal/oltp internal/parameter internal/scaling
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter internal/textfile internal/limit
-cli/internal/instrument    : sim/*
-cli/internal/build         : cli/internal/instrument internal/gotool internal/parameter internal/revision harness/gate/workloads sim/*
-cli/internal/command/exit    : harness
-cli/internal/command/flagset : harness/workload cli/internal/command/exit
+internal/instrument    : sim/*
+internal/build         : internal/instrument internal/gotool internal/parameter internal/revision harness/gate/workloads sim/*
+internal/exit    : harness
+cli/internal/command/flagset : harness/workload internal/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
 cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/rank internal/recorder internal/scaling internal/scorecard internal/verdict internal/stack internal/parameter internal/limit
 cli/internal/command       : variants harness/workload cli/internal/command/*
-cli/xidtest                : core core/timestamp core/xids variants harness/stress cli/internal/build cli/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
+cli/xidtest                : core core/timestamp core/xids variants harness/stress internal/build cli/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 internal/test/testfile     :

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"syscall"
 
-	"xidlab/cli/internal/build"
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 	"xidlab/internal/lifecycle"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 )
 
 func TestChildThatEndsEarlyNeverPasses(t *testing.T) {

@@ -11,10 +11,10 @@ import (
 
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/workloads"
-	"xidlab/harness/pin"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/pin"
 )
 
 // ChosenLoads returns the workloads of a command's flags -workload, -trace and -pace.

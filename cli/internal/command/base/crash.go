@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"strings"
 
-	"xidlab/cli/internal/build"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 	"xidlab/internal/stack"
 )
 

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"xidlab/cli/internal/build"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/result"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 	"xidlab/internal/parameter"
 )
 

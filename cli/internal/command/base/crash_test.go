@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/build"
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 )
 
 func TestOnlyAManagersCrashIsAViolation(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"runtime/debug"
 	"slices"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/pin"
 )
 
 // EnvOf describes the machine. Its GOMAXPROCS is the number of allowed CPUs, however many a command uses.

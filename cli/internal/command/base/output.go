@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"xidlab/cli/internal/render"
-	"xidlab/harness/atomicfile"
+	"xidlab/internal/atomicfile"
 )
 
 // An Output remembers its first write error, which command.Execute reports at the end.

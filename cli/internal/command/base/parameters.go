@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/internal/build"
 	"xidlab/internal/parameter"
 	"xidlab/variants"
 )

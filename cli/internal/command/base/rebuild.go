@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/cli/internal/build"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/render"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
 )

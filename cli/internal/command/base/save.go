@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"time"
 
-	"xidlab/cli/internal/build"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 	"xidlab/internal/textfile"
 )
 

@@ -5,7 +5,7 @@ package base
 import (
 	"fmt"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 )
 
 const simBuild = false

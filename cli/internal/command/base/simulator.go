@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
+	"xidlab/internal/build"
 	"xidlab/internal/machine/job"
 	"xidlab/variants"
 )

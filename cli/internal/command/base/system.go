@@ -13,10 +13,10 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
+	"xidlab/internal/pin"
 	"xidlab/variants"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"xidlab/cli/internal/command/exit"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 )
 

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/cli/internal/build"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/result"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
 	"xidlab/variants"

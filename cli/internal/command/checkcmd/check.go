@@ -14,14 +14,13 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
 	"xidlab/core"
 	"xidlab/core/coretest"
-	"xidlab/harness"
 	"xidlab/harness/evidence"
 	"xidlab/harness/stress"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
@@ -272,7 +271,7 @@ func brokenBy(subjects []variants.Variant, reports []*stress.Report, suite confo
 	if wrong == nil {
 		return nil
 	}
-	return fmt.Errorf("%w by %s", harness.ErrBroken, strings.Join(wrong, ", "))
+	return fmt.Errorf("%w by %s", exit.ErrBroken, strings.Join(wrong, ", "))
 }
 
 // idleOn is the error of those on which hardly anything overlapped, unless what was

@@ -9,15 +9,14 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/core/coretest"
-	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
 	"xidlab/harness/trace"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 	"xidlab/variants/epoch"
@@ -155,7 +154,7 @@ func TestVerdictRepeatsEachWarning(t *testing.T) {
 
 func TestVerdictNamesASkippedScaleCheck(t *testing.T) {
 	for r, skipped := range map[scale.Result]bool{{}: true, {Workers: 2}: false} {
-		line := checkVerdict([]variants.Variant{{Name: "a"}}, nil, nil, scaleResults{"a": r}, nil, 0, harness.ErrBroken)
+		line := checkVerdict([]variants.Variant{{Name: "a"}}, nil, nil, scaleResults{"a": r}, nil, 0, exit.ErrBroken)
 		if strings.Contains(line, "many workers") != skipped {
 			t.Error(line)
 		}

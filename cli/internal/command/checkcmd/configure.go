@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/workloads"
-	"xidlab/harness/pin"
 	"xidlab/harness/record"
 	"xidlab/harness/stress"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
+	"xidlab/internal/pin"
 )
 
 // Settings are the flags that say what to record. The commands run and mutants fill them in themselves.

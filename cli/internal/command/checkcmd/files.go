@@ -12,13 +12,12 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
-	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/limit"
 )
@@ -57,11 +56,11 @@ func checkFiles(inv *base.Invocation, f *checkFlags, files []string) error {
 		wrong = append(wrong, name)
 		fmt.Fprintf(inv.Out, "%s: %v: WRONG\n", name, j)
 		if err := writeProof(inv, f.out, strings.TrimSuffix(filepath.Base(name), filepath.Ext(name)), v.Violation, nil); err != nil {
-			return exit.Join(fmt.Errorf("%w in %s", harness.ErrBroken, name), err)
+			return exit.Join(fmt.Errorf("%w in %s", exit.ErrBroken, name), err)
 		}
 	}
 	if len(wrong) > 0 {
-		return exit.Join(fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", ")), unfinished)
+		return exit.Join(fmt.Errorf("%w in %s", exit.ErrBroken, strings.Join(wrong, ", ")), unfinished)
 	}
 	return unfinished
 }

@@ -11,16 +11,15 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
 	"xidlab/core"
-	"xidlab/harness"
 	"xidlab/harness/evidence"
 	"xidlab/harness/isolation"
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/harness/survey"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
@@ -103,7 +102,7 @@ func isolationVariants(ctx context.Context, inv *base.Invocation, f *checkFlags)
 		err = blind(reports)
 	}
 	if wrong != nil {
-		err = exit.Join(fmt.Errorf("%w by %s", harness.ErrBroken, strings.Join(wrong, ", ")), err)
+		err = exit.Join(fmt.Errorf("%w by %s", exit.ErrBroken, strings.Join(wrong, ", ")), err)
 	}
 	var ran []string
 	for i, level := range chosen {

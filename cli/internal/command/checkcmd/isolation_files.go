@@ -12,12 +12,11 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
-	"xidlab/harness"
 	"xidlab/harness/isolation"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/textfile"
 )
@@ -61,11 +60,11 @@ func isolationFiles(inv *base.Invocation, f *checkFlags, files []string) (levels
 			stem = fmt.Sprintf("%s-%d", stem, pages[stem])
 		}
 		if _, err := writeAnomalies(inv.Out, f.out, stem, v, j.Anomalies, false); err != nil {
-			return nil, exit.Join(fmt.Errorf("%w in %s", harness.ErrBroken, name), err)
+			return nil, exit.Join(fmt.Errorf("%w in %s", exit.ErrBroken, name), err)
 		}
 	}
 	if wrong != nil {
-		return nil, exit.Join(fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", ")), undecided)
+		return nil, exit.Join(fmt.Errorf("%w in %s", exit.ErrBroken, strings.Join(wrong, ", ")), undecided)
 	}
 	return levels, undecided
 }

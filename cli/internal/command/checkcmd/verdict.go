@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/core/coretest"
 	"xidlab/harness/stress"
 	"xidlab/internal/calllog"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"
 	"xidlab/variants"

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"xidlab/cli/internal/build"
+	"xidlab/internal/build"
 	"xidlab/internal/test/testfile"
 )
 

@@ -16,12 +16,12 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 )
 

@@ -14,12 +14,12 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/textfile"
 )

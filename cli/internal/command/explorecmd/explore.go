@@ -13,8 +13,8 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/internal/exit"
 	"xidlab/internal/limit"
 	"xidlab/internal/sched"
 	"xidlab/internal/textfile"

@@ -10,9 +10,9 @@ import (
 	"slices"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/search"
 	"xidlab/harness/explore"
+	"xidlab/internal/exit"
 )
 
 // replayKept replays the violations that a test has saved in dir, up to the first that still occurs.

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/search"
 	"xidlab/harness/evidence"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
 	"xidlab/variants"

@@ -11,8 +11,8 @@ import (
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
 )
 
 // A Pinned is true, false, both, or what fits. Without a value it is true,

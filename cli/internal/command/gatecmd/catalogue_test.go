@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/workloads"
+	"xidlab/internal/build"
 	"xidlab/internal/oltp"
 	"xidlab/internal/test/testsize"
 )

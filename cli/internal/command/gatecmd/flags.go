@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/gate"
+	"xidlab/internal/build"
 	"xidlab/internal/gotool"
 )
 

@@ -18,9 +18,9 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/gate"
+	"xidlab/internal/exit"
 )
 
 // What a gate may take, and how much of it goes into a slice and a link order.

@@ -14,10 +14,10 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/gate"
-	"xidlab/harness/pin"
+	"xidlab/internal/exit"
+	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 )

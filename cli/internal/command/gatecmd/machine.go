@@ -7,8 +7,8 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/limits"
 	"xidlab/harness/gate"
-	"xidlab/harness/pin"
 	"xidlab/internal/format"
+	"xidlab/internal/pin"
 )
 
 // fastestLast orders the CPUs for the gate, which pins a benchmark to the last ones.

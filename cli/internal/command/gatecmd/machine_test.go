@@ -9,7 +9,7 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/limits"
-	"xidlab/harness/pin"
+	"xidlab/internal/pin"
 )
 
 func TestHybridProcessorAndQuota(t *testing.T) {

@@ -15,9 +15,9 @@ import (
 
 	"golang.org/x/tools/cover"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
+	"xidlab/internal/build"
 	"xidlab/internal/test/testsize"
 )
 

@@ -12,8 +12,8 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/gate"
+	"xidlab/internal/atomicfile"
 	"xidlab/internal/format"
 )
 

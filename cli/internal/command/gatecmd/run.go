@@ -9,12 +9,12 @@ import (
 	"strconv"
 	"time"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
+	"xidlab/internal/exit"
 )
 
 // summarise saves what the file of -o has, if that is all that was asked for: then

@@ -8,9 +8,9 @@ import (
 
 	"xidlab/cli/internal/command"
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/gatecmd"
 	"xidlab/harness/gate"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
 

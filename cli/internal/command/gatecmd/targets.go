@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness/gate"
+	"xidlab/internal/build"
 	"xidlab/internal/oltp"
 	"xidlab/variants"
 )

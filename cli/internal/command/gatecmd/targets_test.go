@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/harness/gate"
+	"xidlab/internal/build"
 )
 
 func TestEveryDesignRunsTheSessionLoads(t *testing.T) {

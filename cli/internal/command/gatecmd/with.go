@@ -9,11 +9,11 @@ import (
 	"strings"
 	"sync"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/core"
 	"xidlab/harness/gate"
+	"xidlab/internal/build"
 	"xidlab/variants"
 )
 

@@ -14,12 +14,12 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/pglog"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
 	"xidlab/internal/spill"
 )
 

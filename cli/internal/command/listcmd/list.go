@@ -12,13 +12,13 @@ import (
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/fitness"
 	"xidlab/harness/result"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 )
 
 func Command(inv *base.Invocation) *ffcli.Command {

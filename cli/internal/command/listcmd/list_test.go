@@ -11,10 +11,10 @@ import (
 	"testing/fstest"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/fitness"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
+	"xidlab/internal/pin"
 )
 
 func TestCheckFitness(t *testing.T) {

@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/scaling"
 )

@@ -16,9 +16,7 @@ import (
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
@@ -26,6 +24,8 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
 	"xidlab/harness/workload"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/machine/job"
 )

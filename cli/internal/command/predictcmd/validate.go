@@ -12,13 +12,13 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 )
 

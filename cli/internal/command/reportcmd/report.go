@@ -13,11 +13,11 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 )
 

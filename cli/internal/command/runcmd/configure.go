@@ -9,15 +9,15 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
 	"xidlab/harness/costs"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/pin"
 	"xidlab/variants"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/build"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/parameter"

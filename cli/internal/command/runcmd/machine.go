@@ -9,9 +9,9 @@ import (
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
 	"xidlab/harness"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/pin"
 )
 
 // memoryPerCap is how many times the memory cap of an endurance run the whole process can need.

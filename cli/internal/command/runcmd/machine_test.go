@@ -8,8 +8,8 @@ import (
 
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/limits"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/pin"
 )
 
 func planWithin(t *testing.T, top pin.Topology, l limits.Limits, args string, begun result.Run) *runPlan {

@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/limits"
 	"xidlab/core"
 	"xidlab/harness/result"
+	"xidlab/internal/exit"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/costs"
@@ -16,6 +15,7 @@ import (
 	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"

@@ -7,9 +7,9 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/endure"
 	"xidlab/harness"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
+	"xidlab/internal/pin"
 	"xidlab/variants"
 )
 

@@ -11,16 +11,15 @@ import (
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
-	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
-	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/harness"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/pin"
 	"xidlab/variants"
 )
 
@@ -134,7 +133,7 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 	switch {
 	case errors.Is(err, context.Canceled):
 		err = exit.WithCode(exit.Interrupted, fmt.Errorf("interrupted: the results so far are saved; resume with %s run -resume %s", base.SelfCommand(), format.Command([]string{rec.JSONPath()})))
-	case err != nil && !errors.Is(err, harness.ErrBroken):
+	case err != nil && !errors.Is(err, exit.ErrBroken):
 		err = exit.EnvironmentError(err)
 	case err == nil && len(rec.Run().Measured()) == 0 && len(rec.Run().Skipped) > 0:
 		err = exit.UsageError(errors.New("every workload was skipped for a missing capability: choose others with -workload"))
@@ -144,6 +143,6 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 	}
 	// After an interruption somebody is waiting for the prompt, and where files
 	// cannot be written there is no place for plots.
-	draw := (err == nil || errors.Is(err, harness.ErrBroken)) && out.costs == nil && out.plots
+	draw := (err == nil || errors.Is(err, exit.ErrBroken)) && out.costs == nil && out.plots
 	return exit.Join(err, present(inv, plan, rec, draw))
 }

@@ -16,11 +16,12 @@ import (
 	"xidlab/cli/internal/render"
 	"xidlab/core"
 	"xidlab/harness"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/pin"
 	"xidlab/internal/verdict"
 	"xidlab/variants"
 )
@@ -41,7 +42,7 @@ func (s *stagedRun) judge() {
 	s.rec.Update(func(st *result.Stages) { st.Facts = facts })
 }
 
-// all returns an error that wraps harness.ErrBroken if any variant violated the contract.
+// all returns an error that wraps exit.ErrBroken if any variant violated the contract.
 func (s *stagedRun) all(ctx context.Context) error {
 	s.rec.Update(func(st *result.Stages) {
 		st.Scorecard, st.RanksByStore, st.Concluded = s.plan.scorecard, s.plan.ranksByStore, false
@@ -76,7 +77,7 @@ func (s *stagedRun) all(ctx context.Context) error {
 			err = s.rec.Finish(time.Now())
 		}
 	}
-	if errors.Is(err, harness.ErrBroken) {
+	if errors.Is(err, exit.ErrBroken) {
 		return err
 	}
 	return errors.Join(violationsOf(s.rec.Run()), err)
@@ -94,7 +95,7 @@ func violationsOf(r *result.Run) error {
 	if len(texts) == 0 {
 		return nil
 	}
-	return fmt.Errorf("%w by %s", harness.ErrBroken, strings.Join(texts, "; by "))
+	return fmt.Errorf("%w by %s", exit.ErrBroken, strings.Join(texts, "; by "))
 }
 
 // watched runs a measurement, and records whether the machine was busy meanwhile.
@@ -192,7 +193,7 @@ func (s *stagedRun) sample(ctx context.Context, name string, planned *harness.Co
 	var notes []string
 	s.watched(func() { notes, err = s.Measure(ctx, cfg, s.rec) })
 	s.notes = append(s.notes, notes...)
-	if errors.Is(err, harness.ErrBroken) && !errors.Is(err, harness.ErrStuck) {
+	if errors.Is(err, exit.ErrBroken) && !errors.Is(err, harness.ErrStuck) {
 		return nil
 	}
 	return err

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	_ "xidlab/cli/internal/instrument/testdata/managers" // every kind of syntax has to compile
+	_ "xidlab/internal/instrument/testdata/managers" // every kind of syntax has to compile
 	"xidlab/core"
 	"xidlab/variants/rwmutex"
 )

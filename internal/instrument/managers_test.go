@@ -19,12 +19,12 @@ import (
 // TestManagers builds the table in testdata/managers into one program, and compares each
 // verdict with the comment of its row.
 func TestManagers(t *testing.T) {
-	overlay, err := ModelChecker.Overlay(t.Context(), ".", nil, []string{"-tags=sim"}, []string{"xidlab/cli/internal/instrument/testdata/managers"})
+	overlay, err := ModelChecker.Overlay(t.Context(), ".", nil, []string{"-tags=sim"}, []string{"xidlab/internal/instrument/testdata/managers"})
 	if err != nil || len(overlay.Refused) > 0 {
 		t.Fatal(err, overlay)
 	}
 	// Only a child process compiles the hooks. Reading them lets the test cache notice a change.
-	hooks, _ := filepath.Glob("../../../sim/hook/*.go")
+	hooks, _ := filepath.Glob("../../sim/hook/*.go")
 	for _, name := range hooks {
 		testfile.Read(t, name)
 	}

@@ -18,8 +18,6 @@ import (
 	"xidlab/internal/revision"
 
 	// Generated code imports these, so go mod tidy and go mod vendor must keep them.
-	_ "xidlab/harness/gate/workloads"
-	_ "xidlab/sim/simulator"
 	_ "xidlab/sim/sync"
 	_ "xidlab/sim/sync/atomic"
 )

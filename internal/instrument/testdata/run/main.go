@@ -9,7 +9,7 @@ import (
 	"os"
 	"strings"
 
-	"xidlab/cli/internal/instrument/testdata/managers"
+	"xidlab/internal/instrument/testdata/managers"
 	"xidlab/core"
 	"xidlab/harness/explore"
 )

@@ -6,8 +6,6 @@ import (
 	"context"
 	"errors"
 	"strings"
-
-	"xidlab/harness"
 )
 
 // Exit codes. They are part of the interface; the help lists them.
@@ -19,6 +17,9 @@ const (
 	Environment  = 4 // this machine does not let xbench do what it was asked to
 	Interrupted  = 130
 )
+
+// ErrBroken is wrapped by the error of a manager that has violated the contract.
+var ErrBroken = errors.New("contract violation")
 
 // A codedError chooses the exit code.
 type codedError struct {
@@ -44,7 +45,7 @@ func Code(err error) int {
 		return OK
 	case errors.Is(err, context.Canceled):
 		return Interrupted
-	case errors.Is(err, harness.ErrBroken):
+	case errors.Is(err, ErrBroken):
 		return Failed
 	case errors.As(err, &coded):
 		return coded.code

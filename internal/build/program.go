@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/cli/internal/instrument"
 	"xidlab/internal/gotool"
+	"xidlab/internal/instrument"
 	"xidlab/internal/parameter"
 )
 

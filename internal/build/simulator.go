@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"xidlab/cli/internal/instrument"
+	"xidlab/internal/instrument"
 )
 
 // SimulatorTag is the build tag to pass to [Open] when the module will build a simulator.

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/mod/modfile"
 	"golang.org/x/tools/go/packages"
 
-	"xidlab/cli/internal/instrument"
+	"xidlab/internal/instrument"
 )
 
 // leaveCache switches to a copy of xidlab if that lies in the module cache, whose files the go

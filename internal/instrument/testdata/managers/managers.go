@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/cpu"
 
-	"xidlab/cli/internal/instrument/testdata/lib"
+	"xidlab/internal/instrument/testdata/lib"
 	"xidlab/core"
 	"xidlab/variants/rwmutex"
 )

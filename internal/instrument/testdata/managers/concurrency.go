@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"xidlab/cli/internal/instrument/testdata/promoted"
+	"xidlab/internal/instrument/testdata/promoted"
 	"xidlab/core"
 )
 

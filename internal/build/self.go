@@ -30,7 +30,7 @@ func SourceDir() string {
 	if _, err := os.Stat(file); err != nil || !filepath.IsAbs(file) {
 		return ""
 	}
-	if dir := filepath.Join(file, "../../../.."); moduleRoot(dir) == dir { // not in a vendor folder
+	if dir := filepath.Join(file, "../../.."); moduleRoot(dir) == dir { // not in a vendor folder
 		return dir
 	}
 	return ""

@@ -21,7 +21,7 @@ import (
 // old has an old language version, so it is treated like one in the module cache.
 func userModule(t *testing.T, files map[string]string) string {
 	t.Helper()
-	root, err := filepath.Abs("../../..")
+	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
 	}
