@@ -46,5 +46,5 @@ machine_code() {
 }
 
 # The packages that the sim and invariants tags change.
-managers=(./core/... ./variants/... ./harness/mvcc ./harness/levels ./internal/ledger)
+managers=(./core/... ./variants/... ./harness/mvcc ./harness/internal/levels ./internal/ledger)
 explorer=(./harness/explore ./cli $(ls -d ./cli/internal/* | grep -Ev '/(compat|endure|predict)$') ./cli/internal/command/...)

@@ -8,18 +8,11 @@ import (
 	"os/exec"
 	"regexp"
 	"runtime"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
-	"xidlab/cli/internal/scale"
-	"xidlab/core"
 	"xidlab/example/starter"
-	"xidlab/harness/history"
-	"xidlab/harness/record"
-	"xidlab/harness/stress"
 	"xidlab/internal/test/enginetest"
 )
 
@@ -109,7 +102,7 @@ var fixtures = map[string]struct {
 	"late": {func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		(&call{t, check}).delegate(ctx)
+		(&call{t, checkCall}).delegate(ctx)
 	}, []string{`NO VERDICT: the -timeout of go test`, `\nFAIL\n$`}},
 	"renamed": {func(t *testing.T) { t.Run(fmt.Sprint(os.Getpid()), func(t *testing.T) { Check(t, starter.New) }) },
 		[]string{`NO VERDICT: a second process of this test did not reach the call`, `\nFAIL\n$`}},
@@ -143,52 +136,11 @@ func TestOutputOfFixtures(t *testing.T) {
 	}
 }
 
-// The limits of time in a config must have no effect.
-func TestCountsLimitTheWork(t *testing.T) {
-	work := size{recordings: 6, steps: 2, commits: 300}
-	modes := []stress.Mode{{Workers: 2}, {Workers: 3}}
-	cfg := stress.Config{Manager: enginetest.Xids{}.New, Modes: modes, Clocks: []*record.Clock{record.NewCounter()}}
-	var workers []int
-	cfg.Recorded = func(c stress.Cell, _ *history.History) error {
-		workers = append(workers, c.Mode.Workers)
-		return nil
-	}
-	r, err := work.record(t.Context(), cfg)
-	slices.Sort(workers)
-	if err != nil || r.Idle() || r.Cells != 8 || !slices.Equal(workers, []int{2, 2, 2, 2, 3, 3, 3, 3}) {
-		t.Errorf("%v: %+v, with the workers %v", err, r, workers)
-	}
-	scaled := work.scale(t.Context(), scale.Config{New: enginetest.Xids{Limit: 1000}.New, Workers: 2,
-		Patience: time.Hour, Heap: func() int64 { return 0 }})
-	if scaled.Workers != 256 || scaled.Age != 300 || scaled.Ages.Writer != 300 {
-		t.Errorf("the scale check gives %+v", scaled)
-	}
-}
-
 func TestTheChildEndsBeforeTheTimeout(t *testing.T) {
 	ctx, cancel := (&call{T: t}).context()
 	defer cancel()
 	own, limited := ctx.Deadline()
 	if last, ok := t.Deadline(); limited != ok || ok && !own.Before(last) {
 		t.Errorf("the child may run until %v, and the test until %v", own, last)
-	}
-}
-
-// The first two recordings take turns. Only the managers of one kind of recording are wrong.
-func TestEachKindOfRecordingCanFail(t *testing.T) {
-	for _, takingTurns := range []bool{true, false} {
-		recorded := 0
-		cfg := stress.Config{Modes: []stress.Mode{{Workers: 2}, {Workers: 3}}}
-		cfg.Clocks = []*record.Clock{record.NewCounter()}
-		cfg.Recorded = func(stress.Cell, *history.History) error { recorded++; return nil }
-		cfg.Manager = func() core.Manager {
-			if takingTurns && recorded == 0 || !takingTurns && recorded >= 2 {
-				return enginetest.Xids{Bug: enginetest.IdleZero}.New()
-			}
-			return enginetest.Xids{}.New()
-		}
-		if r, err := (size{recordings: 2, steps: 2}).record(t.Context(), cfg); err != nil || r.Violation == nil {
-			t.Errorf("taking turns %v: no violation, and the error %v", takingTurns, err)
-		}
 	}
 }

@@ -5,19 +5,15 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/checkcmd"
-	"xidlab/cli/internal/command/explorecmd"
-	"xidlab/cli/internal/scale"
 	"xidlab/core"
-	"xidlab/harness/stress"
+	"xidlab/harness/check"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
+	"xidlab/internal/inspect"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
 	"xidlab/internal/stack"
@@ -37,17 +33,16 @@ var wanted = os.Getenv(callVariable)
 
 // A size limits the work.
 type size struct {
-	recordings, steps int // of real threads; see stress.Config
-	commits           int // in each phase of the scale check
-	executions        int // of each search
+	check.Counts
+	executions int // of each search
 }
 
-var usual, short = size{12, 50, 70_000, 1000}, size{4, 10, 5000, 25}
+var (
+	usual = size{check.Counts{Rounds: 1, Steps: 50, Free: 12, Commits: 70_000}, 1000}
+	short = size{check.Counts{Rounds: 1, Steps: 10, Free: 4, Commits: 5000}, 25}
+)
 
-// mostWorkers limits the processes of the model checker, since each repeats TestMain.
-const mostWorkers = 8
-
-// serve runs the command in the child, and ends that process.
+// serve runs the check in the child, and ends that process.
 func (c *call) serve(open func() core.Manager) {
 	sched.StopOutsiders()
 	pkg, _ := builtWith()
@@ -56,49 +51,64 @@ func (c *call) serve(open func() core.Manager) {
 		work = short
 	}
 	v := variants.Variant{Name: build.VariantName(pkg, folder), New: open, Uninstrumented: os.Getenv(uncheckedVariable)}
-	if base.ValidateVariants(append(slices.Clip(base.OwnVariants), v)) != nil {
+	if !inspect.ValidName(v.Name) ||
+		slices.ContainsFunc(inspect.Own, func(own variants.Variant) bool { return own.Name == v.Name }) {
 		v.Name = "engine"
 	}
-	inv := &base.Invocation{System: base.RealSystem(), Variants: []variants.Variant{v}, Out: os.Stdout, Log: os.Stderr}
-	explorecmd.ServeIfWorker(inv)
+	serveIfWorker(v)
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin) // until the parent has ended
 		endGroup(os.Getpid())
 		os.Exit(exit.Interrupted)
 	}()
-	var out, notes strings.Builder
-	inv.Out, inv.Log, inv.Stress, inv.Scale = &out, &notes, work.record, work.scale
-	isLog := func(arg string) bool { return strings.HasPrefix(arg, logFlag) }
-	inv.Test = &base.Test{Rerun: os.Getenv(rerunVariable), Executions: work.executions,
-		Args: slices.DeleteFunc(arguments, isLog)}
 	report := os.Getenv(reportVariable)
 	if err := os.WriteFile(report, nil, 0o666); err != nil {
 		c.Fatal(err)
 	}
-	command := checkcmd.Command(inv)
-	args := []string{"-threads=2,8", "-pinned=false", "-clock=counter", "-o", os.Getenv(artifactsVariable)}
-	if c.command == check {
+	run := work.explore
+	if c.command == checkCall {
 		c.awaitFirst(open)
+		run = work.check
+	}
+	var text, notes strings.Builder
+	note := func(text string) { fmt.Fprintln(&notes, "note:", text) }
+	mistakes, err := inspect.Try(v)
+	for _, mistake := range mistakes {
+		note(v.Name + " " + mistake)
+	}
+	if err != nil {
+		err = exit.UsageError(err)
 	} else {
-		_ = os.Chdir(folder) // the parent has just started this process there
-		command, args = explorecmd.Command(inv), []string{"-budget=10000h", "-variant", v.Name, "-o", c.kept(),
-			fmt.Sprint("-processes=", min(runtime.GOMAXPROCS(0), mostWorkers)), fmt.Sprint("-progress=", work == usual)}
+		err = run(c, v, &text, note)
 	}
-	err := command.ParseAndRun(context.Background(), args)
-	text := out.String() + inv.Verdict
-	switch {
-	case c.Failed(): // the engine's code has used t
+	if c.Failed() { // the engine's code has used t
 		c.FailNow()
-	case err != nil && exit.Code(err) != exit.Failed:
-		text = "NO VERDICT: " + strings.Replace(exit.OneLine(err), "no verdict: ", "", 1)
-	case err == nil && c.command == check:
-		text = inv.Verdict + "\n\n" + out.String()
-	case err == nil:
-		text = inv.Verdict // the table of the searches has hundreds of lines
+	} else if err != nil && exit.Code(err) != exit.Failed {
+		text.Reset()
+		text.WriteString("NO VERDICT: " + exit.Reason(err))
 	}
-	_ = os.WriteFile(report, []byte(strings.TrimSpace(text+"\n"+notes.String())), 0o666) // or else the parent fails
+	_ = os.WriteFile(report, []byte(strings.TrimSpace(text.String()+"\n"+notes.String())), 0o666) // or else the parent fails
 	flushLog()
 	os.Exit(exit.Code(err))
+}
+
+// check writes the report of [Check] to w. A pass comes first, and a failure last, below its calls.
+func (s size) check(_ *call, v variants.Variant, w io.Writer, _ func(string)) error {
+	var found strings.Builder
+	r, err := check.Run(context.Background(), check.Config{
+		Variants: []variants.Variant{v}, Suite: func(variants.Variant) bool { return true }, Workers: []int{2, 8},
+		ScaleWorkers: check.StoreWorkers, Pressure: []bool{false, true}, Seed: 1, Counts: &s.Counts,
+		Output: check.Output{Out: &found, Dir: os.Getenv(artifactsVariable), Self: "xbench"},
+	})
+	if r == nil {
+		return err
+	} else if err = exit.Join(r.Err, err); err == nil {
+		fmt.Fprint(w, r.Verdict, "\n\n", &found, r.Table)
+		return nil
+	}
+	fmt.Fprintf(w, "%s%s repeats the check; with -artifacts, it keeps any saved files\n%s",
+		&found, os.Getenv(rerunVariable), r.Verdict)
+	return err
 }
 
 // awaitFirst fails the test if the constructor blocks. The checks watch only later calls.
@@ -106,33 +116,10 @@ func (c *call) awaitFirst(open func() core.Manager) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		defer func() { _ = recover() }() // the command reports a panic
+		defer func() { _ = recover() }() // inspect.Try reports a panic
 		lifecycle.Close(open())
 	}()
-	if blocked := stack.Await(c.Context(), done, checkcmd.ConformanceTimeout, nil); blocked != "" {
+	if blocked := stack.Await(c.Context(), done, check.Timeout, nil); blocked != "" {
 		c.Fatal("in the constructor:", blocked)
 	}
-}
-
-// record first lets the workers take turns at every call, so that calls overlap on any machine. Then they run freely.
-func (s size) record(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
-	cfg.Loads = nil
-	for _, script := range stress.Scripts() {
-		cfg.Loads = append(cfg.Loads, script)
-	}
-	cfg.Rounds, cfg.Steps, cfg.Interleave = 1, s.steps, true
-	turns, err := stress.Run(ctx, cfg)
-	if err != nil || turns.Violation != nil {
-		return turns, err
-	}
-	cfg.Rounds, cfg.Steps, cfg.Interleave = max(s.recordings/max(turns.Cells, 1), 1), s.steps, false
-	free, err := stress.Run(ctx, cfg)
-	free.Coverage.Add(turns.Coverage)
-	free.Cells, free.Undecided = free.Cells+turns.Cells, free.Undecided+turns.Undecided
-	return free, err
-}
-
-func (s size) scale(ctx context.Context, cfg scale.Config) scale.Result {
-	cfg.Workers, cfg.Commits = checkcmd.StoreWorkers, s.commits
-	return scale.Run(ctx, cfg)
 }

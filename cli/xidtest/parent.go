@@ -26,7 +26,7 @@ type call struct {
 	command string
 }
 
-const check, explore = "Check", "Explore"
+const checkCall, exploreCall = "Check", "Explore"
 
 func (c *call) String() string { return c.command + " " + c.Name() }
 
@@ -67,7 +67,7 @@ func (c *call) delegate(ctx context.Context) {
 	}
 	var report string
 	self, err := os.Executable()
-	if c.command == explore {
+	if c.command == exploreCall {
 		report, err = c.rebuild(ctx)
 	} else if err == nil {
 		report, err = c.start(ctx, self, artifactsVariable+"="+c.ArtifactDir())

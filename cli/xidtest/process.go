@@ -13,8 +13,9 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/cli/internal/command/base"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/stack"
 )
 
 // start runs exe as the child. It returns no report if that process has given no verdict.
@@ -36,10 +37,10 @@ func (c *call) start(ctx context.Context, exe string, variables ...string) (repo
 	endGroup(cmd.Process.Pid) // it has the servers that the child's TestMain could not stop
 	repeatReads(log)
 	text, unreached := os.ReadFile(file)
-	output := strings.TrimSpace(format.Printable(base.Condensed(printed)))
+	output := strings.TrimSpace(format.Printable(stack.Condensed(printed)))
 	excerpt := strings.Join(format.Shorten(strings.Split(output, "\n"), 60, ""), "\n")
 	switch {
-	case cmd.ProcessState.ExitCode() == base.RaceExit:
+	case cmd.ProcessState.ExitCode() == exit.Race:
 		return checkerFrames.ReplaceAllString(output, "") + "\nFAIL: the race detector found a data race", err
 	case len(text) > 0 && cmd.ProcessState.Success():
 		return string(text), nil
@@ -55,7 +56,7 @@ func (c *call) start(ctx context.Context, exe string, variables ...string) (repo
 
 // checkerFrames matches the hundreds of frames in a report of the race detector that are not the engine's.
 var checkerFrames = regexp.MustCompile(
-	`(?m)^  (xidlab/(cli|core|harness|internal)/|(reflect|runtime|testing)\.|github.com/peterbourgon/).*\n {6}.*\n`)
+	`(?m)^  (xidlab/(cli|core|harness|internal)/|(reflect|runtime|testing)\.).*\n {6}.*\n`)
 
 // childArguments returns those of this process, and then more flags. The user's own flags stay as they were typed.
 // Those of package testing get their defaults again, except for two.

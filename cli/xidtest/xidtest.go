@@ -18,7 +18,7 @@ import "testing"
 // does. It fails t if the engine breaks the contract, blocks or crashes, or if it cannot be checked.
 func Check[E any](t *testing.T, newEngine func() E) {
 	t.Helper()
-	run(t, check, newEngine)
+	run(t, checkCall, newEngine)
 }
 
 // Explore runs the model checker, as xbench explore does. It needs the go command, with which it rebuilds the tests
@@ -28,7 +28,7 @@ func Check[E any](t *testing.T, newEngine func() E) {
 // If the code has changed, they search its program again. The flag -replay of xbench explore opens the same file.
 func Explore[E any](t *testing.T, newEngine func() E) {
 	t.Helper()
-	run(t, explore, newEngine)
+	run(t, exploreCall, newEngine)
 }
 
 func run[E any](t *testing.T, command string, newEngine func() E) {

@@ -11,7 +11,7 @@
 // the documented error and change nothing. "Serializability" and "Sessions" do the same for
 // [core.Serializer] and for [core.Open]. "Specification" runs seeded random programs in lockstep with
 // the sequential specification, and shrinks a program whose results differ. "Stress" runs real
-// threads, records when each operation was called and returned, and gives that history to package harness/check.
+// threads, records when each operation was called and returned, and gives that history to the history checker.
 //
 // For a [core.Opener], the last two run again with a random part of the calls made through sessions.
 // A [core.Lagger] also gets the layer "Lag". Three of its checks may end in a warning, which a test
@@ -35,7 +35,6 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/sched"
 	"xidlab/internal/stack"
 )
 
@@ -270,7 +269,3 @@ func record(name string, c check, newManager func() core.Manager) (found outcome
 	found.lacks, found.onlyLags = r.lacks, t != nil && t.onlyLags
 	return found
 }
-
-// perturb makes rare interleavings common while a stress runs, in builds that
-// have scheduling points.
-func perturb(seed uint64) (stop func()) { return sched.Perturb(seed) }

@@ -6,13 +6,14 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/harness/check/script"
 	wrong "xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
 )
 
 // perThread is the most transactions that a thread opens without trial.begin.
-const perThread = 4
+const perThread = script.LeastRoom
 
 // perform runs c, and closes the managers that it has opened.
 func (t *trial) perform(c check) {

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"runtime"
-	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -15,8 +13,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/xids"
 	"xidlab/example/starter"
-	"xidlab/harness/history"
-	calls "xidlab/internal/recorder"
+	"xidlab/harness/check/script"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/spectest"
 	"xidlab/variants/rwmutex"
@@ -82,12 +79,12 @@ func TestSessionsOnlyGetThreads(t *testing.T) {
 	}
 	ended, cancel := context.WithCancel(t.Context())
 	cancel()
-	all, fewer := Run(ended, open, time.Hour).NotRun, Run(calls.Later(ended), open, time.Hour).NotRun
+	all, fewer := Run(ended, open, time.Hour).NotRun, RunBeforeRecording(ended, open, time.Hour).NotRun
 	if all-fewer != len(sessionStress.checks) {
 		t.Errorf("Run has %d checks, and %d before a recording", all, fewer)
 	}
 	plain := func() core.Manager { return rwmutex.New() }
-	if Run(ended, plain, time.Hour).NotRun != Run(calls.Later(ended), plain, time.Hour).NotRun {
+	if Run(ended, plain, time.Hour).NotRun != RunBeforeRecording(ended, plain, time.Hour).NotRun {
 		t.Error("a later recording takes checks from a manager with plain calls")
 	}
 }
@@ -100,136 +97,6 @@ func TestOneProcessorIsAWarning(t *testing.T) {
 		runtime.GOMAXPROCS(was)
 		if len(got.failures) > 0 || strings.HasPrefix(got.lacks, warningPrefix) != want {
 			t.Errorf("GOMAXPROCS=%d: %+v", procs, got)
-		}
-	}
-}
-
-func TestPanicUnderALockEndsTheCheck(t *testing.T) {
-	var mu sync.Mutex
-	defer mu.Unlock()
-	locked := make(chan struct{})
-	found := failuresOf(check{run: race(1, func(*worker) {
-		mu.Lock()
-		close(locked)
-		panic("boom")
-	}, func(*worker) {
-		<-locked
-		mu.Lock()
-		defer mu.Unlock()
-	})}, newLockedSpec)
-	if len(found) != 1 || !strings.Contains(found[0].Text, "worker 0 panicked: boom") {
-		t.Errorf("got %v", found)
-	}
-}
-
-// A lying manager has one snapshot that gives the wrong answer about one xid, once the script has ended.
-type lying struct {
-	core.Manager
-	snapshot, taken int
-	xid             core.Xid
-	ended           bool
-}
-
-type lyingView struct {
-	core.View
-	m *lying
-}
-
-func (m *lying) Snapshot(self core.Xid) core.Snapshot {
-	view, owner, _, _, at := m.Manager.Snapshot(self).Parts()
-	if m.taken++; m.taken == m.snapshot {
-		view = lyingView{view, m}
-	}
-	return core.NewSnapshot(view, owner, 1, m.PeekNext(), at)
-}
-
-func (v lyingView) Lookup(x core.Xid, at uint64) (bool, error) {
-	yes, err := v.View.Lookup(x, at)
-	return yes != (v.m.ended && x == v.m.xid), err
-}
-
-// askAgain records only some answers. Each single wrong one must be among them.
-func TestEveryLateAnswerCounts(t *testing.T) {
-	const snapshots = 9
-	for snapshot := 1; snapshot <= snapshots; snapshot++ {
-		for xid := core.None; xid <= 3; xid++ {
-			m := &lying{Manager: newLockedSpec(), snapshot: snapshot, xid: xid}
-			found := failuresOf(check{run: func(t *trial) {
-				r := t.newRecording(m, 1, 0, 0)
-				r.run(1, func(w *worker) {
-					x, y, _ := w.begin(), w.begin(), w.begin()
-					reads(3)(w)
-					w.commit(x)
-					reads(3)(w)
-					w.rollback(y)
-					reads(3)(w)
-				})
-				m.ended = true
-				t.judge(r.end())
-			}}, newLockedSpec)
-			if (len(found) > 0) != (xid != core.None) {
-				t.Errorf("snapshot %d lies about xid %d: got %v", snapshot, xid, found)
-			}
-		}
-	}
-}
-
-// A forgetting manager's guards list no xid as in progress after their release.
-type forgetting struct{ *rwmutex.Manager }
-
-type forgettingGuard struct {
-	core.View
-	guard    core.Guard
-	released bool
-}
-
-func (m forgetting) Collapses() bool { return false }
-
-func (m forgetting) Retain(self core.Xid) core.Guard {
-	g := &forgettingGuard{guard: m.Manager.Retain(self)}
-	view, owner, low, high, at := g.guard.Parts()
-	g.View = view
-	return core.NewGuard(core.NewSnapshot(g, owner, low, high, at), g, 0)
-}
-
-func (g *forgettingGuard) Release(uint64) bool { g.released = true; return g.guard.Release() }
-
-func (g *forgettingGuard) InProgress(low, high core.Xid, at uint64) (core.XidSet, error) {
-	if g.released {
-		return nil, nil
-	}
-	return g.View.InProgress(low, high, at)
-}
-
-// Each guard here answers rightly at first.
-func TestGuardsAreAskedAgain(t *testing.T) {
-	plain := func(w *worker) {
-		x := w.begin()
-		w.retain(core.None)()
-		w.rollback(x)
-	}
-	inSession := func(w *worker) {
-		writer, reader := w.calls.Open(), w.calls.Open()
-		x, _ := writer.Begin()
-		w.publish(x)
-		release := w.retainIn(reader)
-		_ = writer.Commit()
-		release()
-		writer.Close()
-		reader.Close()
-	}
-	for i, c := range []struct {
-		do    script
-		open  func() core.Manager
-		fails bool
-	}{
-		{plain, func() core.Manager { return rwmutex.New() }, false},
-		{plain, func() core.Manager { return forgetting{rwmutex.New()} }, true},
-		{inSession, enginetest.Xids{}.New, false},
-		{inSession, enginetest.Xids{Bug: enginetest.LiveSet}.New, true},
-	} {
-		if found := failuresOf(check{run: race(1, c.do)}, c.open); (len(found) > 0) != c.fails {
-			t.Errorf("case %d: got %v", i, found)
 		}
 	}
 }
@@ -251,9 +118,17 @@ func (m meeting) Status(x core.Xid) core.Status {
 func TestRoundsDoubleOnlyWithoutOverlap(t *testing.T) {
 	open := func() core.Manager { return meeting{newLockedSpec(), make(chan struct{})} }
 	rounds := 0
-	failuresOf(check{run: race(1, func(w *worker) { rounds++; w.status(1) }, func(w *worker) { w.status(1) })}, open)
+	failuresOf(check{run: racing(script.All()[0], 2, 1, func(_ *trial, w *script.Worker) {
+		if w.Status(1); w.Number() == 0 {
+			rounds++
+		}
+	})}, open)
 	overlapping := rounds
-	failuresOf(check{run: race(1, func(w *worker) { rounds++; w.peek(); w.peek() })}, open)
+	failuresOf(check{run: racing(script.All()[0], 1, 1, func(_ *trial, w *script.Worker) {
+		rounds++
+		w.PeekNext()
+		w.PeekNext()
+	})}, open)
 	if alone := rounds - overlapping; overlapping != 16 || alone != 32 {
 		t.Errorf("%d rounds with overlap and %d without, want 16 and 32", overlapping, alone)
 	}
@@ -319,38 +194,6 @@ func TestUniqueKeysAcceptsOnlyCompaction(t *testing.T) {
 		x := m.Begin()
 		if _, err := caught(func() bool { return seesNow(m, core.None, x) }); !errors.Is(err, m.err) {
 			t.Errorf("Collapses is %v: got %v, want a panic with %q", m.collapses, err, m.err)
-		}
-	}
-}
-
-// A garbling manager gives results that no history can hold.
-type garbling struct{ core.Manager }
-
-func (garbling) Status(core.Xid) core.Status { return 99 }
-func (garbling) Commit(core.Xid) error       { return context.Canceled }
-
-func TestResultOutsideTheContractFails(t *testing.T) {
-	for want, do := range map[string]script{"a status": func(w *worker) { w.status(1) }, "does not allow": writes(1)} {
-		found := failuresOf(check{run: race(1, do)}, func() core.Manager { return garbling{newLockedSpec()} })
-		if !slices.ContainsFunc(found, func(f Failure) bool { return strings.Contains(f.Text, want) }) {
-			t.Errorf("got %v, want %q", found, want)
-		}
-	}
-}
-
-func TestOverlaps(t *testing.T) {
-	op := func(call, ret int64) history.Op { return history.Op{Call: call, Return: ret} }
-	for _, c := range []struct {
-		ops  []history.Op
-		want int
-	}{
-		{nil, 0},
-		{[]history.Op{op(1, 2), op(3, 4)}, 0},
-		{[]history.Op{op(1, 3), op(2, 4)}, 2},
-		{[]history.Op{op(1, 10), op(2, 3), op(4, 5), op(11, 12)}, 3},
-	} {
-		if got := overlaps(c.ops); got != c.want {
-			t.Errorf("%v: %d overlap, want %d", c.ops, got, c.want)
 		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"xidlab/core"
-	calls "xidlab/internal/recorder"
 	"xidlab/internal/stack"
 )
 
@@ -48,9 +47,19 @@ func Lacks(m core.Manager) (names []string) {
 // ctx ends, or when one check takes longer than timeout. It also stops after about six seconds in
 // which a call and all goroutines of the manager are blocked. To see that, it uses the runtime's block profile.
 func Run(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {
+	return runFor(ctx, newManager, timeout, false)
+}
+
+// RunBeforeRecording is [Run] for a caller that records real threads afterwards, as xbench check does. A
+// [core.SessionsOnly] then goes without the layer "Stress".
+func RunBeforeRecording(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {
+	return runFor(ctx, newManager, timeout, true)
+}
+
+func runFor(ctx context.Context, newManager func() core.Manager, timeout time.Duration, recordsLater bool) *Report {
 	r := new(Report)
 	var lags []Failure
-	have, layers := suiteFor(newManager, calls.RecordsLater(ctx))
+	have, layers := suiteFor(newManager, recordsLater)
 	for _, layer := range layers {
 		for _, c := range layer.checks {
 			switch name := layer.name + "/" + c.name; {

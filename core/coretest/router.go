@@ -48,6 +48,14 @@ type router struct {
 	routes [4]route
 }
 
+// unrouted returns the manager behind m if that is a router, and otherwise m.
+func unrouted(m core.Manager) core.Manager {
+	if r, ok := m.(*router); ok {
+		return r.Manager
+	}
+	return m
+}
+
 // A route is a session, which belongs to the holder of mu.
 type route struct {
 	mu      sync.Mutex

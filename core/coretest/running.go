@@ -3,10 +3,10 @@ package coretest
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"sync/atomic"
 
 	"xidlab/core"
+	"xidlab/harness/check/script"
 	wrong "xidlab/internal/horizon"
 	"xidlab/internal/sched"
 )
@@ -38,11 +38,11 @@ func (t *trial) threads(n, times int, body func(r *runner, i int)) {
 func (t *trial) unrecorded(m core.Manager, n, seed int, body func(r *runner, thread int)) {
 	var ops atomic.Int64
 	defer func() { t.ops += int(ops.Load()) }()
-	t.newRecording(m, n, 0, seed).run(1, slices.Repeat([]script{func(w *worker) {
+	t.succeeds(script.Record(m, n, 0, uint64(seed)).Run(1, func(w *script.Worker) {
 		r := &runner{m: m, have: t.have}
 		defer func() { ops.Add(int64(r.ops)) }()
-		body(r, w.calls.Number())
-	}}, n)...)
+		body(r, w.Number())
+	}))
 }
 
 // claim ends the check unless holds is true.

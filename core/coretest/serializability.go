@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"xidlab/core"
+	"xidlab/internal/sched"
 )
 
 // serializability is the layer of what committed serializable transactions are
@@ -472,7 +473,7 @@ var serializability = []check{
 	}},
 	{"committed transactions are serializable on concurrent threads", serializes, func(t *trial) {
 		for seed := range uint64(t.times(40)) {
-			stop := perturb(seed)
+			stop := sched.Perturb(seed)
 			t.dealsAtOnce(seed, 4, 60)
 			stop()
 		}

@@ -11,7 +11,6 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/timestamp"
-	calls "xidlab/internal/recorder"
 	"xidlab/internal/test/enginetest"
 )
 
@@ -121,7 +120,7 @@ func TestEngineWithFewTransactionsPasses(t *testing.T) {
 func TestSafetyBugComesBeforeLags(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		r := Run(calls.Later(t.Context()), retaining{keeps: 1000, wrong: true}.open, time.Hour)
+		r := RunBeforeRecording(t.Context(), retaining{keeps: 1000, wrong: true}.open, time.Hour)
 		if len(r.Failures) != 4 || !strings.Contains(r.Failures[0].Text, "too high") {
 			t.Errorf("%+v", r)
 		}

@@ -6,15 +6,16 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/harness/check/script"
 	"xidlab/internal/onerow"
 )
 
 // sessionStress runs real threads on a [core.SessionsOnly], each with one session. Package onerow checks the horizon.
 var sessionStress = layer{"Stress", []check{
 	{"concurrent sessions give a valid history", 0,
-		onSessions(race(80, transacts(40), transacts(40), transacts(40), vacuums(80)))},
+		onSessions(race(script.SessionsOnly, 4, 80))},
 	{"a horizon is computed while a guard is taken or released", 0,
-		onSessions(race(80, commitsAndVacuums(40), guards(40), guards(20)))},
+		onSessions(race(script.SessionsVacuum, 3, 80))},
 	{"each thread's own results satisfy the contract", 0, onSessions(freeSessions)},
 }, false}
 
@@ -39,11 +40,11 @@ func (a advising) Fatalf(format string, args ...any) {
 	a.reporter.Fatalf(format+sessionAdvice, args...)
 }
 
-// upTo counts to n, or until the deadline of the check.
+// upTo counts to n, or until the deadline of the check if it has one.
 func (t *trial) upTo(n int) iter.Seq[int] {
 	return func(yield func(int) bool) {
 		for i := range n {
-			if i%8 == 0 && !time.Now().Before(t.deadline) {
+			if i%8 == 0 && !t.deadline.IsZero() && !time.Now().Before(t.deadline) {
 				t.shortened.Store(true)
 				return
 			}
@@ -51,92 +52,6 @@ func (t *trial) upTo(n int) iter.Seq[int] {
 				return
 			}
 		}
-	}
-}
-
-// transacts runs transactions that take their guard before Begin, after it or not at all. If the manager allows only
-// one writer, the other threads read.
-func transacts(n int) script {
-	return func(w *worker) {
-		if w.calls.Number() >= core.MaxOpen(w.m) {
-			guards(n)(w)
-			return
-		}
-		s := w.calls.Open()
-		for range w.t.upTo(n) {
-			release, guardAt := func() {}, w.rng.IntN(3)
-			if guardAt == 0 {
-				release = w.retainIn(s)
-			}
-			w.pause()
-			if x, err := s.Begin(); err == nil {
-				w.publish(x)
-			}
-			if guardAt == 1 {
-				release = w.retainIn(s)
-			}
-			if w.pause(); w.rng.IntN(4) == 0 {
-				_ = s.Rollback()
-			} else {
-				_ = s.Commit()
-			}
-			release()
-		}
-		s.Close()
-	}
-}
-
-func guards(n int) script {
-	return func(w *worker) {
-		s := w.calls.Open()
-		for range w.t.upTo(n) {
-			w.retainIn(s)()
-		}
-		s.Close()
-	}
-}
-
-// commitsAndVacuums holds no guard, and asks for each horizon right after a commit. So only a reader that is just
-// registering can hold that horizon back.
-func commitsAndVacuums(n int) script {
-	return func(w *worker) {
-		s := w.calls.Open()
-		for range w.t.upTo(n) {
-			if x, err := s.Begin(); err == nil {
-				w.publish(x)
-			}
-			_ = s.Commit()
-			w.vacuum()
-		}
-		s.Close()
-	}
-}
-
-func vacuums(n int) script {
-	return func(w *worker) {
-		for range w.t.upTo(n) {
-			w.vacuum()
-		}
-	}
-}
-
-func (w *worker) vacuum() {
-	w.m.(core.SessionsOnly).Design.Horizon()
-	w.pause()
-}
-
-// retainIn takes the guard of a session. It asks that guard at once and again before the release, but never later.
-func (w *worker) retainIn(s core.Session) (release func()) {
-	w.pause()
-	snap, err := s.Retain()
-	if err != nil {
-		return func() {}
-	}
-	w.probe(snap, 0)
-	return func() {
-		w.pause()
-		w.probe(snap, 1)
-		_ = s.Release()
 	}
 }
 

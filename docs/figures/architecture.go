@@ -16,8 +16,8 @@ var stages = []struct {
 		{"your engine", []string{"core/xids", "core/timestamp"}},
 	}},
 	{"checks, measurements", []block{
-		{"checks", []string{"harness/check", "harness/explore"}},
-		{"measurements", []string{"harness", "internal/oltp"}},
+		{"checks", []string{"harness/check/internal/linear", "harness/explore"}},
+		{"measurements", []string{"harness", "harness/measure/oltp"}},
 	}},
 	{"files", []block{
 		{"evidence", []string{"harness/evidence"}},

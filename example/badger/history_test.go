@@ -15,7 +15,8 @@ import (
 	badgerdb "github.com/dgraph-io/badger/v4"
 
 	"example.com/badger/internal/managed"
-	"xidlab/harness/isolation"
+
+	"xidlab/harness/internal/isolation"
 )
 
 // A recorder runs transactions on a Badger on disk, and records their history.

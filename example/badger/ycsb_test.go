@@ -10,7 +10,7 @@ import (
 
 	badgerdb "github.com/dgraph-io/badger/v4"
 
-	"xidlab/harness/levels"
+	"xidlab/harness/internal/levels"
 )
 
 // A mix is a YCSB workload, as xbench runs it on its own store.

@@ -1,155 +1,155 @@
+// Package check runs managers on real threads, and decides whether they keep the contract of package core.
+//
+// [Run] takes variants and a budget. It runs the conformance suite, records and judges the calls of concurrent
+// workers, and runs the scale check. It returns a [Report] with the verdict and the evidence. [Histories] judges
+// recordings that are files. Package survey does the same for isolation levels. Read subject.go first.
 package check
 
 import (
-	"xidlab/core"
-	"xidlab/harness/history"
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"time"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/workload"
+	"xidlab/internal/exit"
+	"xidlab/internal/sched"
+	"xidlab/variants"
 )
 
-// A Verdict is the result of a check.
-type Verdict struct {
-	Ops     int // the number of operations checked
-	Windows int // the number of windows checked; always 1 except for a Stream
+const (
+	// Timeout is how long one check may take before the manager counts as blocked.
+	Timeout = time.Minute
+	// StoreWorkers is the larger number of workers with which the store ranks the variants.
+	StoreWorkers = 256
+)
 
-	// Violation is nil if the history satisfies the contract, within the limits
-	// given in the package comment.
-	Violation *Violation
+// A Config says what to check, and how much.
+type Config struct {
+	Variants []variants.Variant
+	Suite    func(variants.Variant) bool // selects the variants that get the conformance suite; nil selects none
+	Loads    []workload.Load             // nil stands for [Scripts], unless there is a trace
+	Trace    string                      // a file, of which each recording replays one part; or ""
 
-	// Undecided counts results that the checker's chosen order does not explain,
-	// although another order might. They are not reported as violations. It is 0
-	// for an ordered manager unless a call saw an xid of AllocateCommitted as
-	// active.
-	Undecided int
+	Workers      []int  // of the recordings, ascending
+	ScaleWorkers int    // 0 leaves the scale check out
+	CPUs         []int  // workers are pinned to these; see Pinned
+	Pinned       []bool // each is a mode of recording; nil stands for unpinned
+	Pressure     []bool // likewise, whether the Go GC runs continuously; nil stands for calm
+	Clocks       Clocks
+	Seed         uint64
+
+	Budget time.Duration // for each variant, without the suite
+	Counts *Counts       // if set, it limits the work instead
+
+	Output
+	Recordings string // the folder that gets every recording, or ""
+	KeepSuite  bool   // Dir also gets the failures of the suite
+	// Failed, if set, is called whenever a variant fails a check, because a later check may crash the process. It
+	// gets one line, and the text that Out still lacks.
+	Failed   func(variant, line, unwritten string)
+	Progress func(done float64, what string) // or nil
+
+	steps steps
 }
 
-// Check checks a history, which must be valid (see history.Validate), and does
-// not modify it. It costs O(n log n) plus the sizes of the recorded sets.
-// Several histories may be checked concurrently.
-func Check(h *history.History) *Verdict {
-	c := newChecker(h, newPast())
-	v := &Verdict{Ops: len(h.Ops), Windows: 1}
-	v.Violation = c.run()
-	v.Undecided = c.undecided
-	return v
+// Counts limit the work whatever the speed of the machine.
+type Counts struct {
+	// Each load is recorded Rounds times in each mode, with Steps steps of each worker in a window. The workers take
+	// turns at every call, so calls overlap on any machine.
+	Rounds, Steps int
+	Free          int // about so many further recordings let the workers run freely
+	Commits       int // in each phase of the scale check
 }
 
-func newChecker(h *history.History, p *past) *checker {
-	return &checker{h: h, ops: h.Ops, graph: graph{stands: map[int32]int32{}}, past: p, pastNode: none}
+// An Output says where violations go. They are written as soon as they are found.
+type Output struct {
+	Out  io.Writer // gets their text
+	Dir  string    // gets their files, unless it is ""
+	Self string    // the shell command that starts xbench, for suggestions
 }
 
-// An alternative is an observation that a transaction was not active, where it
-// may be that it had not begun, or that it had finished.
-type alternative struct{ q, txn int32 }
-
-// A checker judges one history.
-type checker struct {
-	h   *history.History
-	ops []history.Op
-	graph
-
-	txns        []txn   // by xid
-	xids        ranking // of txns
-	claims      map[core.Xid]*claim
-	pendingBorn bool              // some AllocateCommitted never returned
-	bornFrom    int64             // the first call of these
-	guessed     map[core.Xid]bool // somebody tried to commit what only a pending Begin can have handed out
-	observes    []observed        // granted, or without a return; the largest Xids first
-	splits      []split           // by call
-	replay      replay            // at the end, for the next window
-	gates       gates
-	unless      []alternative
-	oldest      []int32 // answers of OldestActive
-
-	finishedCuts, committedCuts []cut
-
-	snaps      map[uint64]int32
-	guardOf    map[uint64]*guard
-	guardsOf   map[int32][]*guard // by the operation that captured the snapshot
-	ownedUntil map[int32][]*guard // the snapshots of transactions, by the operation that finished their owner
-	guarded    []*guard
-	firstPrune int64
-	nextAny    []int32 // see nextCommitted
-	later      []later // commits, by call
-	nextBegun  []int32
-	commits    [][2]int64 // see mayHaveFinished
-	gapless    int32      // see findGapless; none if there is no such call
-
-	heldBy map[int32][]int32 // what holds back what is forgotten at a node: a guard, Pins
-
-	byWorker [][]int32 // see overlapping
-
-	pinEvents, unpinEvents []int32
-	effective              map[int32]bool // Unpins that surely dropped a reference
-	pinsOf                 map[core.Xid][]int32
-	pinned                 []span
-	pinsBelow              *spans
-
-	past     *past
-	more     bool  // other operations follow
-	pastNode int32 // before everything, if the past matters
-	places   []int // of the operations in the whole history; nil if they are their indices
-
-	undecided int
+// A Report is the result of [Run].
+type Report struct {
+	Verdict string // one line: PASS, FAIL or NO VERDICT, and what was not checked
+	// Err is nil if the checks have passed or have not ended. It wraps [exit.ErrBroken] after a violation, and
+	// otherwise says why they were vacuous.
+	Err      error
+	Table    string    // how much was recorded and judged; "" after a violation, which it would push off the screen
+	Partial  bool      // the checks have not ended
+	Outcomes []Outcome // of the variants, in the order of Evidence.Subjects
+	Evidence *evidence.Check
 }
 
-// stop ends a check: a violation was found.
-type stop struct{ v *Violation }
-
-func (c *checker) run() (v *Violation) {
-	defer func() {
-		switch s := recover().(type) {
-		case nil:
-		case stop:
-			v = s.v
-		default:
-			panic(s)
-		}
-	}()
-	c.nodes()
-	c.snapshots()
-	c.index()
-	c.owners()
-	c.findGapless()
-	c.facts()
-	newSchedule(c).run()
-	return nil
+// An Outcome is what a measurement must know about a checked variant.
+type Outcome struct {
+	Violation string   // or ""
+	Load      string   // in which a recording has found it, or ""
+	Blocked   bool     // a call has not returned
+	Warnings  []string // weaknesses that the contract allows
 }
 
-// nodes makes the nodes of the operations.
-func (c *checker) nodes() {
-	n := len(c.ops)
-	c.call, c.ret, c.roles = make([]int64, n, 2*n), make([]int64, n, 2*n), make([]role, n, 2*n)
-	c.edges = make([]edge, 0, 4*n)
-	for i := range c.ops {
-		o := &c.ops[i]
-		c.call[i], c.ret[i] = o.Call, o.Return
-		switch o.Kind {
-		case history.Begin:
-			c.roles[i] = roleBegin
-		case history.Commit, history.Rollback, history.CommitGroup, history.AllocateCommitted, history.ObserveCommitted:
-			if o.Result == history.OK {
-				c.roles[i] = roleFinish
-			}
-		case history.PruneAborted, history.Release:
-			c.roles[i] = roleFinish
-		}
-		if o.IsPending() && o.Kind == history.Begin {
-			c.roles[i] = roleObserve // it stands for nothing; see unknown
+// Run checks the variants, one after the other. Its error says why it has stopped early, or which file it could not
+// write. It returns no report if the config is unusable.
+//
+// It changes GOMAXPROCS and the settings of the Go GC for the whole process while it runs.
+func Run(ctx context.Context, cfg Config) (*Report, error) {
+	recording, err := cfg.recording()
+	if err != nil {
+		return nil, err
+	}
+	var all []*subject
+	for i, v := range cfg.Variants {
+		all = append(all, newSubject(cfg.part(i), v))
+	}
+	var unwritten, stopped error
+	for _, s := range all {
+		if cfg.Suite != nil && cfg.Suite(s.variant) {
+			s.conformance(ctx)
+			unwritten = exit.Join(unwritten, s.keepSuite())
 		}
 	}
+	defer sched.Perturb(cfg.Seed)() // only a sim build has this effect
+
+	began, reached := time.Now(), 0
+	for _, s := range all {
+		if stopped != nil && !anySuite(all) { // a failure in the suite is reported even so
+			break
+		}
+		if reached++; stopped == nil && !s.unfit && (s.suite == nil || !s.suite.Blocked) {
+			var unsaved error
+			stopped, unsaved = s.threads(ctx, recording)
+			unwritten = exit.Join(unwritten, unsaved)
+		}
+		s.conclude(ctx)
+	}
+	if stopped != nil && !errors.Is(stopped, context.Canceled) {
+		stopped = exit.EnvironmentError(stopped)
+	}
+	checked := all[:reached]
+	r := &Report{Partial: stopped != nil, Evidence: cfg.evidence(recording, checked, time.Since(began))}
+	if r.Err = brokenBy(checked); r.Err == nil {
+		r.Table = table(recording.Clocks, checked)
+	}
+	if stopped == nil {
+		r.Err = exit.Join(r.Err, idleOn(checked))
+	}
+	r.Verdict = verdict(all, cfg.gaps(), racesFound(), cmp.Or(brokenBy(checked), stopped, r.Err))
+	for _, s := range checked {
+		r.Outcomes = append(r.Outcomes, s.outcome())
+	}
+	return r, exit.Join(stopped, unwritten)
 }
 
-// opOf returns the operation that a node belongs to, or none.
-func (c *checker) opOf(node int32) int32 {
-	if node == none || int(node) < len(c.ops) {
-		return node
+// part returns the config of the i'th variant, whose progress is a part of the whole.
+func (c Config) part(i int) Config {
+	whole, n := c.Progress, float64(len(c.Variants))
+	c.Progress = func(done float64, what string) {
+		if whole != nil {
+			whole((float64(i)+done)/n, what)
+		}
 	}
-	if o, ok := c.stands[node]; ok {
-		return o
-	}
-	return none
-}
-
-// bad ends the check with a violation that needs no order to be one.
-func (c *checker) bad(text string, ops ...int) {
-	panic(stop{c.violation(text, nil, ops)})
+	return c
 }

@@ -1,16 +1,16 @@
 package explore
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
+	"xidlab/internal/exit"
 	"xidlab/internal/sched"
 )
 
 // ErrNoVerdict is wrapped by the error of an inconclusive search: the manager is
 // nondeterministic, uses uninstrumented synchronization, or exceeds a limit.
-var ErrNoVerdict = errors.New("no verdict")
+var ErrNoVerdict = exit.ErrNoVerdict
 
 // ErrInvisible means that the manager's threads communicate through uninstrumented
 // code, which the model checker cannot see. It wraps [ErrNoVerdict].

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/internal/format"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 )
 

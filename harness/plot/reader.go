@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/verdict"
 )

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
-	"xidlab/internal/oltp"
 )
 
 // readerRun has two variants beside a long reader, and cases that do not belong in its plots.

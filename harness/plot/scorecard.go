@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"strings"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/internal/format"
-	"xidlab/internal/oltp"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"
 )

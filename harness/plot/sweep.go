@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/internal/format"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"

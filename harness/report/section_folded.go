@@ -3,9 +3,9 @@ package report
 import (
 	"slices"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
-	"xidlab/internal/oltp"
 	"xidlab/internal/verdict"
 )
 

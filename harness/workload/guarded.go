@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"xidlab/internal/oltp/cpuwork"
+	"xidlab/harness/measure/oltp/cpuwork"
 	"xidlab/internal/parameter"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/internal/oltp/cpuwork"
+	"xidlab/harness/measure/oltp/cpuwork"
 	"xidlab/internal/test/spectest"
 	"xidlab/internal/test/varianttest"
 	"xidlab/variants"

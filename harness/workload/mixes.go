@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"xidlab/internal/format"
 )
 
 // idleFamily has one parameter, how many transactions stay open.
@@ -49,7 +51,7 @@ func Find(name string, others ...string) ([]*Mix, error) {
 		known = append(known, l.name)
 	}
 	if found == nil {
-		return nil, CheckName("workload", name, append(known, others...))
+		return nil, format.CheckName("workload", name, append(known, others...))
 	}
 	return found, nil
 }

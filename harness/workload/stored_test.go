@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/levels"
+	"xidlab/harness/internal/levels"
 	"xidlab/variants/rwmutex"
 )
 

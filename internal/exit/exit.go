@@ -16,10 +16,15 @@ const (
 	Inconclusive = 3 // a comparison or an isolation level that could not be decided
 	Environment  = 4 // this machine does not let xbench do what it was asked to
 	Interrupted  = 130
+
+	Race = 66 // of a child in which the race detector has reported a race
 )
 
 // ErrBroken is wrapped by the error of a manager that has violated the contract.
 var ErrBroken = errors.New("contract violation")
+
+// ErrPartial is the error of a check of histories that was interrupted.
+var ErrPartial = WithCode(Interrupted, errors.New("interrupted: the results cover only the histories checked so far"))
 
 // A codedError chooses the exit code.
 type codedError struct {

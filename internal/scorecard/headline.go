@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
-	"xidlab/internal/oltp"
 	"xidlab/internal/verdict"
 )
 

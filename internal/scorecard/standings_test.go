@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
-	"xidlab/internal/oltp"
 	"xidlab/internal/verdict"
 )
 

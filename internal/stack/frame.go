@@ -76,7 +76,7 @@ func (f Frame) In(dirs ...string) bool {
 
 // Driver reports whether f belongs to code that calls managers.
 func (f Frame) Driver() bool {
-	return f.In("cli", "harness", "core/coretest", "internal/follow", "internal/recorder")
+	return f.In("cli", "harness", "core/coretest", "internal/follow")
 }
 
 func (f Frame) checker() bool {

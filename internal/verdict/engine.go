@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"xidlab/harness/measure/oltp"
+	"xidlab/harness/measure/oltp/cpuwork"
 	"xidlab/harness/result"
-	"xidlab/internal/oltp"
-	"xidlab/internal/oltp/cpuwork"
 	"xidlab/internal/parameter"
 )
 

@@ -4,9 +4,9 @@ import (
 	"math"
 	"slices"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 )

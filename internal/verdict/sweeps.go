@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strconv"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 )
 

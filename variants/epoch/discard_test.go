@@ -5,8 +5,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/check"
-	"xidlab/harness/record"
+	"xidlab/harness/check/script"
 )
 
 // No transaction finishes after the snapshot, but compaction drops the CSNs of xids that were sealed after it.
@@ -14,8 +13,8 @@ import (
 func TestSealMakesSnapshotTooOld(t *testing.T) {
 	const segment, block = 8, 4
 	m := With(Options{Segment: segment, Block: block, Cursors: 1})
-	r := record.New(m, record.NewCounter(), 1, record.Limits{})
-	w := r.Worker(0)
+	r := script.Record(m, 1, 0, 0)
+	w := r.Workers[0]
 	for range block { // the last of these opens the second block
 		w.AllocateCommitted()
 	}
@@ -28,11 +27,7 @@ func TestSealMakesSnapshotTooOld(t *testing.T) {
 		t.Fatalf("RetainSnapshot returned %v, want %v", err, core.ErrTooOld)
 	}
 	w.PeekNext()
-	h := r.Take()
-	if err := r.Err(); err != nil {
-		t.Fatal(err)
-	}
-	if v := check.Check(h).Violation; v != nil {
-		t.Error(v)
+	if _, _, err := script.Judge(r); err != nil {
+		t.Error(err)
 	}
 }

@@ -10,10 +10,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/record"
-	"xidlab/harness/stress"
-	"xidlab/harness/workload"
-	"xidlab/internal/sched"
+	"xidlab/harness/check/script"
 )
 
 var (
@@ -39,24 +36,14 @@ var soaked = []Options{
 // also yield at random accesses.
 func TestSoak(t *testing.T) {
 	const workers, guardsEach = 4, 4
-	scripts := slices.DeleteFunc(stress.Scripts(), func(s *stress.Script) bool {
-		return !slices.Contains([]string{"stress/everything", "stress/guards", "stress/prunes"}, s.Name())
-	})
+	scripts := []string{"stress/everything", "stress/guards", "stress/prunes"}
 	rounds, ops := 0, 0
 	for began := time.Now(); rounds < *soakRounds || time.Since(began) < *soak; rounds++ {
 		o, seed := soaked[rounds%len(soaked)], uint64(rounds)
-		m, calm := With(o), sched.Perturb(seed)
-		report, err := stress.Run(t.Context(), stress.Config{
-			Name: fmt.Sprintf("%+v", o), Manager: func() core.Manager { return m }, Seed: seed,
-			Loads: []workload.Load{scripts[rounds/len(soaked)%len(scripts)]}, Modes: []stress.Mode{{Workers: workers}},
-			Clocks: []*record.Clock{record.NewCounter()}, Rounds: 1, Steps: 2 << (rounds % 5), Interleave: rounds%2 == 0,
-		})
-		calm()
-		if err != nil || report.Ops == 0 {
-			t.Fatalf("%+v, round %d: %d operations, error %v", o, rounds, report.Ops, err)
-		}
-		if v := report.Violation; v != nil {
-			t.Fatalf("round %d, %v: %s", rounds, v.Cell, v.Proof)
+		m := With(o)
+		calls, err := soakRound(m, scripts[rounds/len(soaked)%len(scripts)], workers, 64<<(rounds%5), seed)
+		if err != nil || calls == 0 {
+			t.Fatalf("%+v, round %d: %d operations, error %v", o, rounds, calls, err)
 		}
 		for x, ok := m.OldestActive(); ok && err == nil; x, ok = m.OldestActive() {
 			err = m.Rollback(x) // a refused group leaves its members active
@@ -64,9 +51,31 @@ func TestSoak(t *testing.T) {
 		if err = errors.Join(err, soakEnds(m, workers*guardsEach)); err != nil {
 			t.Fatalf("%+v, round %d: %v", o, rounds, err)
 		}
-		ops += report.Ops
+		ops += calls
 	}
 	t.Logf("%d operations in %d rounds", ops, rounds)
+}
+
+// soakRound lets each worker do so many actions of a script, and judges the history.
+func soakRound(m *Manager, name string, workers, actions int, seed uint64) (ops int, err error) {
+	r := script.Record(m, workers, 0, seed)
+	if r.Cast(script.Named(name), m); seed%2 == 0 {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+		r.TakeTurns()
+	}
+	if err := r.Run(1, func(w *script.Worker) {
+		for range actions {
+			w.Act()
+		}
+	}); err != nil {
+		return 0, err
+	}
+	for _, w := range r.Workers {
+		w.Finish()
+		w.Pause()
+	}
+	ops, _, err = script.Judge(r)
+	return ops, err
 }
 
 // One prune covers more segments than a compaction sweeps.

@@ -7,10 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/workloads"
+	"xidlab/harness/check"
 	"xidlab/harness/compare"
+	"xidlab/harness/evidence"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
-	"xidlab/harness/stress"
 	"xidlab/internal/exit"
 )
 
@@ -59,13 +60,11 @@ func TestCatalogueInCheck(t *testing.T) {
 	t.Chdir(t.TempDir())
 	names, inv := usable(t, workloads.Check), testInvocation(nil, nil)
 	var checked []string
-	whole := inv.Stress
-	inv.Stress = func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
+	inv.Check = func(ctx context.Context, cfg check.Config) (*check.Report, error) {
 		for _, l := range cfg.Loads {
 			checked = append(checked, l.Name())
 		}
-		cfg.Loads, cfg.Modes = cfg.Loads[:1], cfg.Modes[:1]
-		return whole(ctx, cfg)
+		return finds(evidence.Checked{}, check.Outcome{})(ctx, cfg)
 	}
 	inv.capture(t.Context(), "check", "-variant", "epoch", "-duration", "1s", "-workload", strings.Join(names, ","))
 	if !slices.Equal(slices.Sorted(slices.Values(checked)), slices.Sorted(slices.Values(names))) {

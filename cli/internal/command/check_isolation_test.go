@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	literature = "../../../harness/isolation/testdata/"
+	literature = "../../../harness/internal/isolation/testdata/"
 	jepsen     = literature + "jepsen/"
 )
 
@@ -74,7 +74,7 @@ func TestCheckIsolationInputs(t *testing.T) {
 		"cut.gz":    packed[:len(packed)-9],
 		"zeros.gz":  gzipped(t, string(make([]byte, 1<<20))),
 		"twice":     `{"type": "ok", "value": [["w", "\u001b", 1], ["w", "\u001b", 1]]}`,
-		"other.edn": testfile.Read(t, "../../../harness/isolation/testdata/jepsen/other-ops.edn"),
+		"other.edn": testfile.Read(t, "../../../harness/internal/isolation/testdata/jepsen/other-ops.edn"),
 		"skip.edn":  "{:type :ok, :value [[:w 1 2]]}\n{:type :ok, :f :cas, :value [2 3]}",
 	})
 	stdin, err := os.Open(filepath.Join(dir, "h.json.gz"))

@@ -17,10 +17,10 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/search"
 	"xidlab/core"
-	"xidlab/harness/check"
-	"xidlab/harness/history"
+	"xidlab/harness/check/internal/history"
+	"xidlab/harness/check/internal/linear"
+	"xidlab/harness/explore/search"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"
@@ -97,7 +97,7 @@ func proves(t *testing.T, mutant, dir string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var v check.Violation
+	var v linear.Violation
 	if err := json.Unmarshal(raw, &v); err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +147,7 @@ func proves(t *testing.T, mutant, dir string) {
 			part.Ops = append(part.Ops, o)
 		}
 	}
-	if got := check.Check(part); got.Violation == nil {
+	if got := linear.Check(part); got.Violation == nil {
 		var b bytes.Buffer
 		_ = part.WriteText(&b)
 		t.Errorf("%s: the operations that are named prove nothing: %s\n%s", mutant, v.Text, b.String())

@@ -9,8 +9,6 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/harness/check"
-	"xidlab/harness/history"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
@@ -62,7 +60,10 @@ func TestCheckFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var v check.Violation
+	var v struct {
+		Manager string
+		Ops     []json.RawMessage `json:"operations"`
+	}
 	if err := json.Unmarshal(raw, &v); err != nil || len(v.Ops) != 2 || v.Manager != "mine" {
 		t.Errorf("%v: %s", err, raw)
 	}
@@ -154,11 +155,7 @@ func TestCheckInterrupted(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%d recordings, %v", len(files), err)
 	}
-	for _, f := range files {
-		if _, err := history.ReadFile(f); err != nil {
-			t.Error(err)
-		}
-	}
+	succeed(t, append([]string{"check"}, files...)...)
 }
 
 // TestCheckNothingWritten: a violation that cannot be written is shown, and is still

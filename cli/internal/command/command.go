@@ -30,8 +30,8 @@ import (
 	"xidlab/cli/internal/command/predictcmd"
 	"xidlab/cli/internal/command/reportcmd"
 	"xidlab/cli/internal/command/runcmd"
-	"xidlab/harness/workload"
 	"xidlab/internal/exit"
+	"xidlab/internal/format"
 	"xidlab/variants"
 )
 
@@ -152,7 +152,7 @@ The help of each command says what its codes mean.`,
 		if len(args) == 0 {
 			return exit.UsageError(fmt.Errorf("no command: try run, or one of %s", strings.Join(names, ", ")))
 		}
-		return exit.UsageError(workload.CheckName("command", args[0], names))
+		return exit.UsageError(format.CheckName("command", args[0], names))
 	}
 	at := "xbench"
 	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
@@ -202,7 +202,7 @@ func helpCommand(inv *base.Invocation, root *ffcli.Command) *ffcli.Command {
 						return err
 					}
 				}
-				return exit.UsageError(workload.CheckName("command", args[0], names))
+				return exit.UsageError(format.CheckName("command", args[0], names))
 			}
 			_, err := io.WriteString(inv.Out, ffcli.DefaultUsageFunc(root))
 			return err

@@ -15,9 +15,8 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/workloads"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
@@ -352,21 +351,6 @@ func TestHelpListsOwnExitCodes(t *testing.T) {
 		}
 		if got := strings.Join(codes, " "); got != want {
 			t.Errorf("the help of %s lists the exit codes %q, want %q", name, got, want)
-		}
-	}
-}
-
-func TestTraceName(t *testing.T) {
-	for file, want := range map[string]string{
-		"shop.trace":           "shop",
-		"a b/c d=e.trace":      "c-d-e",
-		"txn.trace":            "trace-txn",
-		"pgbench-mixed.trace":  "trace-pgbench-mixed",
-		"2026.trace":           "trace-2026",
-		"dir/" + "x.tar.trace": "x.tar",
-	} {
-		if got := base.TraceName(file); got != want {
-			t.Errorf("traceName(%q) = %q, want %q", file, got, want)
 		}
 	}
 }

@@ -15,9 +15,10 @@ import (
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
 	"xidlab/harness"
+	"xidlab/harness/check"
+	"xidlab/harness/check/survey"
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
-	"xidlab/harness/stress"
-	"xidlab/harness/survey"
 	"xidlab/internal/exit"
 	"xidlab/internal/pin"
 )
@@ -36,9 +37,9 @@ func limitedServer(seen map[string]bool) *invocation {
 	}
 	inv.Limits = func() limits.Limits { return limits.Limits{CPUs: 4, Memory: 768 << 20} }
 	inv.Confine = func(cpus []int) (func(), error) { confined = cpus; return func() { seen["undo"] = true }, nil }
-	inv.Stress = func(_ context.Context, cfg stress.Config) (*stress.Report, error) {
-		see(fmt.Sprint("check/", cfg.Modes[0].Workers))
-		return new(stress.Report), nil
+	inv.Check = func(ctx context.Context, cfg check.Config) (*check.Report, error) {
+		see(fmt.Sprint("check/", cfg.Workers[0]))
+		return finds(evidence.Checked{}, check.Outcome{})(ctx, cfg)
 	}
 	inv.Survey = func(context.Context, survey.Config) (*survey.Report, error) {
 		see("isolation")

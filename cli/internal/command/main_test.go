@@ -99,7 +99,7 @@ func refuses(t *testing.T, code int, want string, args ...string) {
 	defer cancel()
 	inv := testInvocation(nil, nil)
 	if code == exit.Usage { // a command line that is accepted after all must not run for minutes
-		inv.Stress = commandtest.System(func(context.Context) { cancel() }).Stress
+		inv.Check = commandtest.System(func(context.Context) { cancel() }).Check
 	}
 	got, out, log := inv.capture(ctx, args...)
 	if got != code || out != "" || strings.Count(log, "\n") != 1 || !strings.Contains(log, want) {

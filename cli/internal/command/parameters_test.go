@@ -8,7 +8,8 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/workloads"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/harness/measure/workloads"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
@@ -103,8 +104,8 @@ func TestBadParameters(t *testing.T) {
 }
 
 func TestWorkloadsAsPeopleTypeThem(t *testing.T) {
-	loads, err := base.ChosenLoads(workloads.Run,
-		"YCSB-C/Rows=1M,ycsb-a/reads=80%,99.5/rows=2k,Txn-Snapshot/ACTIVE=1k,2,SSI/Keys=Uniform", "", base.PaceMax)
+	loads, err := workloads.Loads(workloads.Run,
+		flagset.Split("YCSB-C/Rows=1M,ycsb-a/reads=80%,99.5/rows=2k,Txn-Snapshot/ACTIVE=1k,2,SSI/Keys=Uniform"), "", workloads.PaceMax)
 	var names []string
 	for _, l := range loads {
 		names = append(names, l.Name())

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/render"
-	"xidlab/cli/internal/workloads"
 	"xidlab/harness/evidence"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/machine"

@@ -12,8 +12,8 @@ import (
 	"xidlab/cli/internal/endure"
 	"xidlab/core"
 	"xidlab/harness"
+	"xidlab/harness/check"
 	"xidlab/harness/result"
-	"xidlab/harness/stress"
 	"xidlab/internal/exit"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
@@ -26,9 +26,9 @@ func staged(dir string, more ...string) []string {
 
 // withShortCheck records only a few workloads in one mode.
 func withShortCheck(inv *invocation) *invocation {
-	whole := inv.Stress
-	inv.Stress = func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
-		cfg.Loads, cfg.Modes = cfg.Loads[:4], cfg.Modes[1:2]
+	whole := inv.Check
+	inv.Check = func(ctx context.Context, cfg check.Config) (*check.Report, error) {
+		cfg.Loads, cfg.Workers, cfg.Pinned, cfg.Pressure = cfg.Loads[len(cfg.Loads)-4:], cfg.Workers[:1], nil, nil
 		return whole(ctx, cfg)
 	}
 	return inv

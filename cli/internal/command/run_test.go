@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/workloads"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"

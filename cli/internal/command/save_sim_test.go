@@ -12,8 +12,6 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/render"
-	"xidlab/cli/internal/search"
 	"xidlab/harness/evidence"
 	"xidlab/internal/exit"
 	"xidlab/variants"
@@ -69,17 +67,17 @@ func TestMistakes(t *testing.T) {
 		"off-by-one": "`Includes(s, x)` → true", "own-ceiling": "**`Includes(s, y)` → false**", "leaky-pool": "`Includes(s, y)` → true",
 		"oldest-active": "**`OldestRequired` → 2**", "check-then-commit": "… `CommitSerializable(y, a[1])` → ok",
 	}
-	for _, m := range search.Mistakes() {
-		v := f.Explore.Find(m.Program.Name, m.Mutant).Violation
+	for _, s := range f.Explore.Searches {
+		v := s.Violation
 		if v == nil {
-			t.Errorf("%s was not found", m.Program.Name)
+			t.Errorf("%s was not found", s.Program)
 			continue
 		}
-		if v.Text != m.Program.Text {
-			t.Errorf("%s: %s would do", m.Program.Name, v.Text)
+		if v.Text != s.Text {
+			t.Errorf("%s: %s would do", s.Program, v.Text)
 		}
-		if v.Threads() != 2 || v.Mistake == "" || len(v.Why) == 0 || !strings.Contains(v.Markdown(), answers[m.Program.Name]) || !strings.Contains(text, v.String()) {
-			t.Errorf("%s:\n%s", m.Program.Name, v.Markdown())
+		if v.Threads() != 2 || v.Mistake == "" || len(v.Why) == 0 || !strings.Contains(v.Markdown(), answers[s.Program]) || !strings.Contains(text, v.String()) {
+			t.Errorf("%s:\n%s", s.Program, v.Markdown())
 		}
 		// The command that the file gives finds it again.
 		words := strings.Fields(strings.TrimPrefix(v.Replay, "go run -tags sim xidlab/cli/internal/command "))
@@ -90,9 +88,6 @@ func TestMistakes(t *testing.T) {
 		}
 	}
 	refuses(t, exit.Usage, "-mistakes runs a fixed set", "explore", "-mistakes", "-variant", "epoch")
-	if missed, err := render.Mistakes(io.Discard, search.Evidence(search.Mistakes(), make([]*search.Outcome, 5), "")); err != nil || len(missed) != 5 {
-		t.Errorf("of nothing, %q are missing, %v", missed, err)
-	}
 }
 
 func TestSaveMutants(t *testing.T) {

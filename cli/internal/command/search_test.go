@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/search"
+	"xidlab/harness/explore/search"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"

@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/scale"
 	"xidlab/core"
 	"xidlab/harness"
+	"xidlab/harness/check"
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
-	"xidlab/harness/stress"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
@@ -41,43 +41,41 @@ func (inv *invocation) says(t *testing.T, line string, code int, want ...string)
 	return out
 }
 
+// finds returns checks that give these results for the first variant, with the workers that they were asked for.
+func finds(e evidence.Checked, o check.Outcome) func(context.Context, check.Config) (*check.Report, error) {
+	return func(_ context.Context, cfg check.Config) (*check.Report, error) {
+		e.Subject, e.Workers, e.Violation = cfg.Variants[0].Name, cfg.ScaleWorkers, o.Violation
+		r := &check.Report{Table: "table", Verdict: fmt.Sprintf("%d workers for %v", cfg.ScaleWorkers, cfg.Budget),
+			Outcomes: []check.Outcome{o}, Evidence: &evidence.Check{Subjects: []evidence.Checked{e}}}
+		if o.Violation != "" {
+			r.Table, r.Err = "", exit.ErrBroken
+		}
+		return r, nil
+	}
+}
+
 func TestScaleCheckInVerdicts(t *testing.T) {
-	inv, total, found := withEngines(t), time.Duration(0), scale.Result{Readers: 7, Warning: "no room"}
-	inv.Variants = variants.All[:2]
-	inv.Stress = func(_ context.Context, cfg stress.Config) (*stress.Report, error) {
-		total += cfg.Budget
-		return &stress.Report{Cells: 1, Coverage: stress.Coverage{Ops: 1, Overlapped: 1}}, nil
+	inv := withEngines(t)
+	e := evidence.Checked{Operations: 1, Readers: 7, ReaderAge: 3, Ages: result.Ages{Writer: 5, Pin: 30}}
+	inv.Variants, inv.Check = variants.All[:2], finds(e, check.Outcome{Warnings: []string{"WARNING: no room"}})
+	const quick, run = "check -clock counter -quick ", oneSample + "-plots=false -check -workload "
+	for flags, want := range map[string]string{"": "256 workers for 7.5s", "-threads 9,2": "9 workers", "-workload txn": "table 0 workers"} {
+		inv.says(t, quick+flags, exit.OK, want)
 	}
-	inv.Scale = func(_ context.Context, cfg scale.Config) scale.Result {
-		total, found.Workers = total+cfg.Budget, cfg.Workers
-		found.Age++
-		return found
-	}
-	const check, run = "check -clock counter -quick ", oneSample + "-plots=false -check -workload "
-	inv.says(t, check, exit.OK,
-		"nor with 256 workers, 7 open readers and a reader 1 commits old. WARNING for rwmutex: no room")
-	inv.says(t, run+"ycsb-c/rows=1k/workers=300 -details", exit.OK,
-		"nor with 300 workers, 7 open readers and a reader 3 commits old", "WARNING for sharded: no room")
-	if total != 17*time.Second {
-		t.Errorf("the checks got %v", total)
-	}
-	inv.says(t, check+"-threads 9,2", exit.OK, "nor with 9 workers")
-	found.Violation = "with some workers: wrong\n  in mine.go"
-	inv.says(t, check+"-workload txn", exit.OK, "Not checked: many workers and an old reader")
-	for _, found.Blocked = range []bool{false, true} {
-		dir := fmt.Sprint(found.Blocked)
-		inv.says(t, run+"txn -variant rwmutex -o "+dir, exit.Failed, "violation by rwmutex: with some workers: wrong")
+	inv.says(t, run+"ycsb-c/rows=1k/workers=300 -details", exit.OK, "WARNING: no room.",
+		"nor with 300 workers, 7 open readers and a reader 3 commits old, nor with a writer 5 and a pin 30")
+	for _, blocked := range []bool{false, true} {
+		dir := fmt.Sprint(blocked)
+		inv.Check = finds(e, check.Outcome{Violation: "wrong", Blocked: blocked})
+		inv.says(t, run+"txn -variant rwmutex -o "+dir, exit.Failed, "violation by rwmutex: wrong")
 		r, want := loadRun(t, resultFile(t, dir)), result.Check{Variant: "rwmutex", Operations: 1, Workers: 256,
-			Readers: 7, ReaderAge: found.Age, Violation: "with some workers: wrong", Blocked: found.Blocked}
-		if r.Checks[0] != want || (len(r.Measured()) == 0) != found.Blocked {
+			Readers: 7, ReaderAge: 3, Ages: e.Ages, Violation: "wrong", Blocked: blocked}
+		if r.Checks[0] != want || (len(r.Measured()) == 0) != blocked {
 			t.Errorf("%+v, and %d cases", r.Checks, len(r.Measured()))
 		}
 	}
-	inv.says(t, check+"-variant sharded -save results", exit.Failed, "wrong in mine.go", "FAIL: contract violation")
+	inv.says(t, quick+"-variant sharded -save results", exit.Failed, "repeats the check")
 	inv.says(t, "report", exit.OK, "sharded violates the contract")
-	inv.says(t, check+"-variant sharded -save saved", exit.Failed)
-	contains(t, strings.Join(strings.Fields(testfile.Read(t, resultFile(t, "saved"))), ""),
-		fmt.Sprint(`"workers":256,"readers":7,"reader_age":`, found.Age), "sharded:noroom")
 }
 
 func TestOwnParametersFromRunToPlot(t *testing.T) {

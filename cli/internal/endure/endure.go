@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
-	"runtime/metrics"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -44,23 +43,11 @@ type Config struct {
 	StallLimit time.Duration // see [StallLimit]
 	Patience   time.Duration // after this time without a transaction, the manager counts as blocked
 	Clock      pin.Clock
-	Heap       func(collect bool) int64 // usually LiveHeap
+	Heap       func(collect bool) int64 // usually lifecycle.LiveHeap
 	Progress   func(done float64)
 
 	CapLowered bool           // Cap is what the memory allows, so a correct manager may reach it
 	CPUTime    func() CPUTime // usually ReadCPUTime; if nil, the process counts as not throttled
-}
-
-// LiveHeap returns the bytes that the last cycle of the Go GC found alive. With collect it runs
-// one first.
-func LiveHeap(collect bool) int64 {
-	if collect {
-		runtime.GC()
-		runtime.GC() // a sync.Pool keeps its content for one cycle
-	}
-	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(sample)
-	return int64(sample[0].Value.Uint64())
 }
 
 // A run is what the workers, the vacuum and the monitor share.

@@ -11,6 +11,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/result"
+	"xidlab/internal/lifecycle"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/mutationtest"
 	"xidlab/variants"
@@ -76,7 +77,7 @@ func testSteady(t *testing.T, family string) {
 				cfg := Config{
 					New:    func() core.Manager { return restricted(v.New(), mix) },
 					Length: *length, Goroutines: 64, Cap: DefaultCap(64), StallLimit: StallLimit(64, cpus),
-					Patience: time.Minute, Clock: pin.NewClock(), Heap: LiveHeap, Progress: func(float64) {},
+					Patience: time.Minute, Clock: pin.NewClock(), Heap: lifecycle.LiveHeap, Progress: func(float64) {},
 					CPUTime: ReadCPUTime,
 				}
 				var e result.Endurance
@@ -113,7 +114,7 @@ func TestPipelineIsSteady(t *testing.T) {
 	for _, goroutines := range []int{64, 1000} {
 		e := mustRun(t, Config{
 			New: v.New, Length: *length, Goroutines: goroutines, Cap: 16 << 20, StallLimit: StallLimit(64, cpus),
-			Patience: time.Minute, Clock: pin.NewClock(), Heap: LiveHeap, Progress: func(float64) {},
+			Patience: time.Minute, Clock: pin.NewClock(), Heap: lifecycle.LiveHeap, Progress: func(float64) {},
 			CPUTime: ReadCPUTime,
 		})
 		t.Logf("%d goroutines: peak heap %d KiB, longest stall %.1f s", goroutines, e.PeakHeap>>10, e.LongestStall)

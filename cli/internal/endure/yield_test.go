@@ -7,6 +7,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/result"
+	"xidlab/internal/lifecycle"
 	"xidlab/internal/pin"
 	"xidlab/internal/rank"
 	"xidlab/variants/epoch"
@@ -48,7 +49,7 @@ func BenchmarkYield(b *testing.B) {
 				New:    func() core.Manager { return yielding{epoch.New(), 1024 * i} },
 				Length: length, Goroutines: goroutines, Cap: DefaultCap(goroutines), Patience: time.Minute,
 				StallLimit: StallLimit(goroutines, runtime.GOMAXPROCS(0)),
-				Clock:      pin.NewClock(), Heap: LiveHeap, Progress: func(float64) {},
+				Clock:      pin.NewClock(), Heap: lifecycle.LiveHeap, Progress: func(float64) {},
 			})
 			if err != nil || e.Violation != "" {
 				b.Fatal(err, e.Violation)

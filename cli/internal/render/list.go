@@ -5,10 +5,10 @@ import (
 	"io"
 	"slices"
 
-	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
+	"xidlab/harness/measure/oltp"
+	"xidlab/harness/measure/workloads"
 	"xidlab/internal/format"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 )
 

@@ -87,6 +87,19 @@ func (p *Progress) Clear() {
 	}
 }
 
+// Above returns a writer that erases the progress line before it writes to w.
+func (p *Progress) Above(w io.Writer) io.Writer { return clearing{p, w} }
+
+type clearing struct {
+	progress *Progress
+	w        io.Writer
+}
+
+func (c clearing) Write(text []byte) (int, error) {
+	c.progress.Clear()
+	return c.w.Write(text)
+}
+
 // Say shows a line on a terminal.
 func (p *Progress) Say(s string) {
 	if p.columns == 0 {

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 	"xidlab/internal/scorecard"

@@ -34,6 +34,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/catalog"
+	"xidlab/internal/exit"
 	"xidlab/internal/sched"
 )
 
@@ -55,7 +56,7 @@ const (
 var ErrInvisible = errors.New("the manager's steps cannot be counted: build with -tags sim and use xidlab/internal/sync, or run xbench explore -starvation -with")
 
 // ErrNoVerdict is wrapped by the error of a check that the scheduler could not finish.
-var ErrNoVerdict = errors.New("no verdict")
+var ErrNoVerdict = exit.ErrNoVerdict
 
 // A Result describes the worst case found for an operation: the call that took the
 // most steps.

@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
-	"xidlab/internal/oltp"
 	"xidlab/internal/pin"
 )
 

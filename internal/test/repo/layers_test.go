@@ -24,7 +24,7 @@ import (
 // harness/mvcc: its latches are those that the explorer schedules, and it has
 // invariants of its own: it is what is tested there, as variants are.
 //
-// harness/record: its stamps need the same fences as the hardware clock.
+// harness/check/internal/record: its stamps need the same fences as the hardware clock.
 //
 // internal: a package with one user lies below that user, and test helpers lie in internal/test.
 //
@@ -32,7 +32,7 @@ import (
 //
 // internal/calllog: every check tells the failure of an engine behind an adapter in that engine's calls.
 //
-// internal/oltp/cpuwork: the simulator's build charges the time to a simulated core.
+// harness/measure/oltp/cpuwork: the simulator's build charges the time to a simulated core.
 //
 // internal/scaling: the terminal, the plot and the report give the same answer for a prediction.
 //
@@ -40,7 +40,7 @@ import (
 //
 // internal/catalog: the starvation check and the stall check call the same operations.
 //
-// cli/internal/workloads: every command takes its workloads from this catalogue, and render lists it.
+// harness/measure/workloads: every command takes its workloads from this catalogue, and render lists it.
 //
 // cli/internal/predict: only the command uses it, so no prediction reaches compare or the gate.
 //
@@ -66,7 +66,7 @@ internal/stack             : internal/format
 internal/calllog           : core core/timestamp internal/format internal/horizon internal/stack
 internal/onerow            : core internal/horizon internal/sched
 internal/follow            : core core/spec internal/horizon
-core/coretest              : core harness/check harness/history internal/follow internal/recorder internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
+core/coretest              : core harness/check/internal/linear harness/check/internal/history internal/follow harness/check/internal/recorder internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
 core/coretest/starvation   : core internal/catalog internal/sched
 internal/catalog           : core
 internal/sched             : internal/stack
@@ -78,14 +78,14 @@ internal/sync/atomic       : internal/sched
 internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
-internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format internal/oltp/cpuwork internal/parameter
-internal/oltp/cpuwork      : internal/machine/live
-internal/oltp/internal/*   : core
+harness/measure/oltp              : core harness/internal/levels harness/mvcc harness/workload internal/format harness/measure/oltp/cpuwork internal/parameter
+harness/measure/oltp/cpuwork      : internal/machine/live
+harness/measure/oltp/internal/*   : core
 internal/tabulate          : harness/evidence internal/format
 internal/scaling           : harness/evidence internal/format internal/parameter
 internal/rank              : internal/pin harness/result harness/stats internal/format
-internal/verdict           : harness/result harness/stats internal/format internal/oltp internal/oltp/cpuwork internal/rank internal/parameter
-internal/scorecard         : harness/result harness/summary internal/format internal/oltp internal/parameter internal/rank internal/verdict
+internal/verdict           : harness/result harness/stats internal/format harness/measure/oltp harness/measure/oltp/cpuwork internal/rank internal/parameter
+internal/scorecard         : harness/result harness/summary internal/format harness/measure/oltp internal/parameter internal/rank internal/verdict
 sim/simulator              : internal/lifecycle internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
@@ -114,28 +114,28 @@ variants/internal/*        : core core/timestamp internal/sync internal/sync/ato
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc variants/internal/backoff variants/internal/slots
 variants                   : core core/ssi core/timestamp variants/* internal/parameter
 harness/explore            : core internal/follow internal/calllog internal/sched internal/format internal/horizon internal/lifecycle internal/onerow internal/stack
-harness/check              : core harness/* internal/format internal/horizon
-harness/stress             : core harness/* internal/calllog internal/format internal/lifecycle internal/onerow internal/sched internal/stack
-harness/survey             : core harness/* internal/format internal/lifecycle internal/stack
+harness/check/internal/linear              : core harness/* internal/format internal/horizon
+harness/check/internal/stress             : core harness/* internal/calllog internal/format internal/lifecycle internal/onerow internal/sched internal/stack
+harness/check/survey             : core harness/* internal/format internal/lifecycle internal/stack
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine internal/textfile
-internal/recorder          : core harness/history
-harness/record             : core harness/* internal/recorder internal/tsc
+harness/check/internal/recorder          : core harness/check/internal/history
+harness/check/internal/record             : core harness/* harness/check/internal/recorder internal/tsc
 harness/gate/internal/checkout : harness/gate/internal/host internal/gotool
 harness/gate/internal/build    : harness/gate/internal/benchsource harness/gate/internal/checkout harness/gate/internal/host harness/gate/internal/reach internal/gotool
 harness/gate/internal/benchout : internal/format
 harness/gate/internal/profdiff : harness/gate/internal/benchsource
 harness/gate/internal/repotest : harness/gate/internal/host internal/test/testfile
 harness/gate/internal/*        :
-harness/gate/workloads     : core harness/* internal/oltp
+harness/gate/workloads     : core harness/* harness/measure/oltp
 harness/gate               : harness/* internal/format
 harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
 harness/result             : core harness/* internal/cgroup internal/format internal/textfile internal/limit
 harness/summary            : harness/* internal/format internal/rank
-harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/parameter internal/scaling
-harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/verdict internal/tabulate internal/scaling
-harness/workload           : internal/horizon core harness/* internal/format internal/lag internal/oltp/cpuwork internal/parameter
+harness/plot               : harness/* internal/format harness/measure/oltp internal/scorecard internal/verdict internal/parameter internal/scaling
+harness/report             : harness/* internal/format harness/measure/oltp internal/scorecard internal/verdict internal/tabulate internal/scaling
+harness/workload           : internal/horizon core harness/* internal/format internal/lag harness/measure/oltp/cpuwork internal/parameter
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/lag internal/textfile internal/limit
 harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/badger/internal/managed : variants/pipeline
@@ -143,25 +143,25 @@ example/store              : core variants/epoch
 example/*                  : core
 docs/figures               :
 paper                      : variants harness harness/* internal/format internal/parameter internal/revision internal/scaling internal/scorecard internal/verdict internal/tabulate
-cli/internal/progen        :
-cli/internal/stall         : core internal/catalog internal/sched
+harness/explore/internal/progen        :
+harness/explore/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/textfile internal/machine internal/machine/job internal/format internal/parameter harness/evidence harness/result harness/stats internal/limit
 cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits internal/pin
 cli/internal/endure        : core internal/pin harness/result internal/horizon internal/lag internal/lifecycle
-cli/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
-cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard internal/verdict
-cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
-cli/internal/render        : cli/internal/workloads core/coretest internal/calllog harness harness/* internal/format internal/oltp internal/parameter internal/scaling
-cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter internal/textfile internal/limit
+harness/check/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
+cli/internal/sheet         : harness/result harness/stats internal/format harness/measure/oltp internal/parameter internal/rank internal/scorecard internal/verdict
+harness/measure/workloads     : harness/* internal/format harness/measure/oltp internal/parameter
+cli/internal/render        : harness/measure/workloads core/coretest internal/calllog harness harness/* internal/format harness/measure/oltp internal/parameter internal/scaling
+harness/explore/search        : core core/coretest core/coretest/starvation internal/format internal/horizon harness/explore/internal/progen internal/sched internal/stack harness/explore/internal/stall variants harness/* internal/parameter internal/textfile internal/limit
 internal/instrument    : sim/*
 internal/build         : internal/instrument internal/gotool internal/parameter internal/revision harness/gate/workloads sim/*
 internal/exit    : harness
 cli/internal/command/flagset : harness/workload internal/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/rank internal/recorder internal/scaling internal/scorecard internal/verdict internal/stack internal/parameter internal/limit
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle harness/measure/oltp internal/rank harness/check/internal/recorder internal/scaling internal/scorecard internal/verdict internal/stack internal/parameter internal/limit
 cli/internal/command       : variants harness/workload cli/internal/command/*
-cli/xidtest                : core core/timestamp core/xids variants harness/stress internal/build cli/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
+cli/xidtest                : core core/timestamp core/xids variants harness/check/internal/stress internal/build harness/check/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 internal/test/testfile     :
@@ -289,7 +289,7 @@ func TestLibrariesNeedNoOtherModule(t *testing.T) {
 			}
 		}
 	}
-	if !slices.Contains(reached, "internal/recorder") {
+	if !slices.Contains(reached, "harness/check/internal/recorder") {
 		t.Errorf("the imports reach only %v", reached)
 	}
 }

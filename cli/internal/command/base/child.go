@@ -15,6 +15,7 @@ import (
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/stack"
 )
 
 // parentVariable marks an xbench that another one built and started. Its value is the
@@ -27,11 +28,8 @@ const crashSuffix = ".crash"
 // doneSuffix likewise names a file that the child writes when its command has returned.
 const doneSuffix = ".done"
 
-// LogVariable tells a child that file descriptor 3 is its log. Descriptor 2 then leads to a crashFilter.
+// LogVariable tells a child that file descriptor 3 is its log. Descriptor 2 then leads to a stack.CrashFilter.
 const LogVariable = "XBENCH_LOG_FILE"
-
-// RaceExit is the exit code of a program in which the race detector has reported a race.
-const RaceExit = 66
 
 // ErrReported is an error that the child has already printed.
 var ErrReported = errors.New("reported by the child process")
@@ -46,7 +44,7 @@ func (inv *Invocation) runChild(ctx context.Context, exe string, designs []build
 	if out, ok := inv.Out.(*Output); ok {
 		cmd.Stdout = out.W // a file is inherited, so the child sees its write errors
 	}
-	filter := &crashFilter{to: inv.Log}
+	filter := &stack.CrashFilter{To: inv.Log}
 	if log, ok := inv.Log.(*os.File); ok && (inv.Args[0] == "check" || inv.Args[0] == "run") &&
 		runtime.GOOS != "windows" {
 		cmd.Stderr, cmd.ExtraFiles, cmd.Env = filter, []*os.File{log}, append(cmd.Env, LogVariable+"=3")
@@ -67,10 +65,10 @@ func (inv *Invocation) runChild(ctx context.Context, exe string, designs []build
 		if c, ok := errors.AsType[*managerCrash](err); ok {
 			c.notes = notes
 		}
-		filter.flush(exit.Code(err) == exit.Failed)
+		filter.Flush(exit.Code(err) == exit.Failed)
 		return err
 	}
-	filter.flush(false)
+	filter.Flush(false)
 	switch code := cmd.ProcessState.ExitCode(); {
 	case code < 0 && ctx.Err() != nil:
 		return exit.WithCode(exit.Interrupted, errors.New("interrupted"))
@@ -80,7 +78,7 @@ func (inv *Invocation) runChild(ctx context.Context, exe string, designs []build
 		return exit.EnvironmentError(fmt.Errorf("the xbench built for this command failed: %w; check the memory limit, and that TMPDIR permits executables", err))
 	case unstarted != nil:
 		return exit.UsageError(errors.New("the program ended before main: fix the initialization of the packages in -with"))
-	case code == RaceExit:
+	case code == exit.Race:
 		return exit.WithCode(exit.Failed, errors.New("the race detector found a data race (report above)"))
 	case unfinished != nil:
 		return exit.WithCode(exit.Failed, fmt.Errorf("a manager ended the process with exit code %d: let it panic or return an error instead of calling os.Exit or log.Fatal", code))

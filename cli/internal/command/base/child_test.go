@@ -23,7 +23,7 @@ func TestChildThatEndsEarlyNeverPasses(t *testing.T) {
 		{crashSuffix + " " + doneSuffix, "exit 0", exit.OK, "<nil>"},
 		{crashSuffix, "exit 0", exit.Failed, "ended the process with exit code 0"},
 		{crashSuffix, "exit 2", exit.Failed, "ended the process with exit code 2"},
-		{crashSuffix + " " + doneSuffix, fmt.Sprint("exit ", RaceExit), exit.Failed, "data race"},
+		{crashSuffix + " " + doneSuffix, fmt.Sprint("exit ", exit.Race), exit.Failed, "data race"},
 		{crashSuffix, "kill -PIPE $$", exit.Environment, "the output was closed"},
 	} {
 		// The shell runs the script, so no file is executed while it may be open for writing.

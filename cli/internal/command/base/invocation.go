@@ -21,7 +21,6 @@ type Invocation struct {
 	Args      []string           // without the program name
 	Out, Log  io.Writer          // results go to Out, everything else to Log
 	Help      bytes.Buffer       // what package flag would print
-	Test      *Test              // nil unless package xidtest runs the command
 
 	GateReported bool   // see gatecmd.WithdrawReports
 	Verdict      string // the last line of the output, which follows that of an error; or ""
@@ -34,11 +33,4 @@ type SavedFile struct {
 	Path     string
 	Run      *result.Run
 	Evidence *evidence.File
-}
-
-// A Test is a Go test that runs a command on its own engine.
-type Test struct {
-	Rerun      string   // the shell command that runs it alone
-	Args       []string // lead a further process of the executable to the same call
-	Executions int      // limits each search of the model checker
 }

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 
 	"xidlab/cli/internal/render"
 	"xidlab/internal/atomicfile"
@@ -55,12 +53,4 @@ func WriteFile(name string, write func(io.Writer) error) error {
 		return err
 	}
 	return atomicfile.Write(name, b.Bytes())
-}
-
-// WriteFileAll is WriteFile that creates missing directories.
-func WriteFileAll(name string, write func(io.Writer) error) error {
-	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-		return err
-	}
-	return WriteFile(name, write)
 }

@@ -14,11 +14,6 @@ import (
 // Tuned reports whether the name of a variant sets parameters.
 func Tuned(name string) bool { return len(parameter.Keys(name)) > 0 }
 
-// tunesBuiltIn reports whether the name sets parameters of a built-in variant. No other variant may have such a name.
-func tunesBuiltIn(name string) bool {
-	return Tuned(name) && parameter.OfVariant(parameter.Base(name), 1) != nil
-}
-
 func namesOf(list []variants.Variant) (names []string) {
 	for _, v := range list {
 		names = append(names, v.Name)

@@ -102,7 +102,7 @@ func parentVerdict(child error, refused []build.Refusal) string {
 	if _, crashed := errors.AsType[*managerCrash](child); crashed {
 		omitted = append(omitted, "everything after the crash")
 	}
-	return VerdictLine(child, "", omitted...)
+	return exit.Verdict(child, "", omitted...)
 }
 
 // leaveOut removes refused designs from the -variant flag of the command line.

@@ -9,13 +9,12 @@ import (
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
 	"xidlab/cli/internal/predict"
-	"xidlab/cli/internal/scale"
 	"xidlab/harness"
+	"xidlab/harness/check"
+	"xidlab/harness/check/survey"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/result"
-	"xidlab/harness/stress"
-	"xidlab/harness/survey"
 	"xidlab/internal/pin"
 	"xidlab/variants"
 )
@@ -31,8 +30,7 @@ type System struct {
 	Now      func() time.Time
 	Sleep    func(time.Duration)
 	Measure  func(context.Context, harness.Config, *result.Recorder) (notes []string, err error)
-	Stress   func(context.Context, stress.Config) (*stress.Report, error)
-	Scale    func(context.Context, scale.Config) scale.Result
+	Check    func(context.Context, check.Config) (*check.Report, error)
 	Endure   func(context.Context, endure.Config) (result.Endurance, error)
 	Survey   func(context.Context, survey.Config) (*survey.Report, error)
 	Gate     func(context.Context, *gate.Config, *gate.State) error
@@ -46,9 +44,9 @@ type System struct {
 func RealSystem() System {
 	return System{
 		Topology: pin.ReadTopology, TryPins: tryPins, Clock: pin.NewClock, Now: time.Now, Sleep: time.Sleep,
-		Measure: harness.Measure, Stress: stress.Run, Survey: survey.Run, Gate: gate.Run, HardwareClock: checkHardwareClock,
+		Measure: harness.Measure, Check: check.Run, Survey: survey.Run, Gate: gate.Run, HardwareClock: checkHardwareClock,
 		Simulator: BuildSimulator, Published: predict.Published, Endure: endure.Run, WatchLoad: cpuload.Watch,
-		Limits: limits.Read, Confine: limits.Confine, Scale: scale.Run,
+		Limits: limits.Read, Confine: limits.Confine,
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,16 +13,13 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/calllog"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/inspect"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/parameter"
-	"xidlab/internal/sched"
-	"xidlab/internal/stack"
 	"xidlab/variants"
 )
-
-// variantName matches names that are safe in flags, file names and benchmark names.
-var variantName = regexp.MustCompile(`^[\pL\d][\pL\d._-]*$`)
 
 // variantParameters matches what may follow such a name.
 var variantParameters = regexp.MustCompile(`^(/\pL[\pL\d_]*=[\pL\d._]+)*$`)
@@ -35,10 +31,10 @@ func ValidateVariants(list []variants.Variant) error {
 	}
 	for i, v := range list {
 		switch name := parameter.Base(v.Name); {
-		case !variantName.MatchString(name) || !variantParameters.MatchString(v.Name[len(name):]):
+		case !inspect.ValidName(name) || !variantParameters.MatchString(v.Name[len(name):]):
 			return fmt.Errorf("variant name %q: want a letter or digit, then letters, digits, '-', '_' or '.', "+
 				"and then any parameters such as /slots=16", v.Name)
-		case tunesBuiltIn(v.Name):
+		case inspect.TunesBuiltIn(v.Name):
 			return fmt.Errorf("variant name %q is reserved for the built-in %s: choose another", v.Name, name)
 		case v.Name == result.Reference:
 			return fmt.Errorf("variant name %q is reserved for the reference measurements", v.Name)
@@ -65,14 +61,7 @@ func WithoutNamesakes(list []variants.Variant) []variants.Variant {
 }
 
 // OwnVariants are those of xbench itself.
-var OwnVariants = slices.Concat(variants.All, variants.SessionsOnly)
-
-// BuiltIn reports whether v is one of xidlab's own variants, not merely named like one.
-func BuiltIn(v variants.Variant) bool {
-	return tunesBuiltIn(v.Name) || slices.ContainsFunc(OwnVariants, func(own variants.Variant) bool {
-		return own.Name == v.Name && reflect.ValueOf(own.New).Pointer() == reflect.ValueOf(v.New).Pointer()
-	})
-}
+var OwnVariants, BuiltIn = inspect.Own, inspect.BuiltIn
 
 // ChosenVariants returns the variants that a -variant flag selects.
 func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
@@ -86,7 +75,7 @@ func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
 	}
 	bases = slices.Compact(bases)
 	for _, name := range names {
-		err = cmp.Or(err, workload.CheckName("variant", cmp.Or(parameter.Base(name), name), bases))
+		err = cmp.Or(err, format.CheckName("variant", cmp.Or(parameter.Base(name), name), bases))
 	}
 	chosen := slices.Clone(inv.Variants)
 	switch {
@@ -99,7 +88,7 @@ func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
 	}
 	for i, v := range chosen {
 		if v.New != nil && !BuiltIn(v) {
-			mistakes, err := tryNew(v)
+			mistakes, err := inspect.Try(v)
 			if design := parameter.Base(v.Name); i == 0 || design != parameter.Base(chosen[i-1].Name) {
 				for _, mistake := range mistakes {
 					inv.Note(design + " " + mistake)
@@ -107,71 +96,13 @@ func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
 			}
 			if err != nil {
 				if len(inv.Args) > 0 && (inv.Args[0] == "check" || inv.Args[0] == "explore") {
-					inv.Verdict = VerdictLine(errors.New("the New of "+v.Name+" gives no usable manager"), "")
+					inv.Verdict = exit.Verdict(errors.New("the New of "+v.Name+" gives no usable manager"), "")
 				}
 				return nil, err
 			}
 		}
 	}
 	return chosen, err
-}
-
-// tryNew refuses a New that panics, or does not return a new manager each time. It describes mistyped methods.
-func tryNew(v variants.Variant) (mistakes []string, err error) {
-	closeManager := lifecycle.Close
-	if sched.Instrumented() { // real goroutines would run into the searches
-		defer sched.Control()()
-		closeManager = func(m core.Manager) {
-			if closer := lifecycle.Closer(m); closer != nil {
-				sched.Sequential(closer)
-			}
-		}
-	}
-	defer func() {
-		switch p := recover(); p.(type) {
-		case nil, sched.Undecided: // the searches report it
-		default:
-			where := ""
-			if own := stack.Current().Own(); len(own) > 0 {
-				where = fmt.Sprint(" in ", own[0])
-			}
-			err = fmt.Errorf("variant %q: New fails with %q%s; it must return a manager without any setup", v.Name, fmt.Sprint(p), where)
-		}
-	}()
-	first, second := v.New(), v.New()
-	defer closeManager(first)
-	defer closeManager(second)
-	a, b := designOf(first), designOf(second)
-	switch pointer := a.Kind() == reflect.Pointer; {
-	case !a.IsValid() || pointer && a.IsNil():
-		return nil, fmt.Errorf("variant %q: New returns nil; it must return a manager", v.Name)
-	case pointer && a.Type().Elem().Size() > 0 && a.Equal(b):
-		return nil, fmt.Errorf("variant %q: New returns the same manager twice; it must return an empty one each time",
-			v.Name)
-	}
-	if e := calllog.Of(first); e.HasXids() && e.Style == calllog.SnapshotInBegin && core.MaxOpen(first) < 4 {
-		return nil, fmt.Errorf("variant %q: its readers call Begin, so the checks need a MaxOpen of at least 8; "+
-			"raise it, or give readers the methods Snapshot and Release", v.Name) // the adapter has halved it
-	}
-	if o, ok := first.(core.Opener); ok && !sched.Instrumented() { // the searches open their own sessions
-		s := o.Open()
-		if s == nil {
-			return nil, fmt.Errorf("variant %q: Open returns nil; it must return a session", v.Name)
-		}
-		s.Close()
-	}
-	return mistypedMethods(a.Type()), nil
-}
-
-// designOf returns the value that a user's New has returned.
-func designOf(m core.Manager) reflect.Value {
-	if e := calllog.Of(m); e != nil {
-		return e.Value
-	}
-	if only, ok := core.AsSessionsOnly(m); ok {
-		return reflect.ValueOf(only.Design)
-	}
-	return reflect.ValueOf(m)
 }
 
 // HasTimestamps reports whether v is an engine with commit timestamps and no xids.

@@ -14,6 +14,7 @@ import (
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/inspect"
 	"xidlab/internal/parameter"
 	"xidlab/variants"
 )
@@ -70,7 +71,7 @@ func (inv *Invocation) AddDesigns(ctx context.Context, m *build.Module, requests
 		case err != nil:
 		case HasVariant(inv.Variants, d.Variant) || d.Variant == result.Reference:
 			err = fmt.Errorf("the variant name %q is taken: choose another with -with NAME=PACKAGE", d.Variant)
-		case !variantName.MatchString(d.Variant):
+		case !inspect.ValidName(d.Variant):
 			err = fmt.Errorf("%q cannot be a variant name: choose letters, digits, '-', '_' or '.' with -with NAME=PACKAGE", d.Variant)
 		case verify:
 			err = m.Verify(ctx, &d)

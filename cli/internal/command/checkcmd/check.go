@@ -2,13 +2,10 @@
 package checkcmd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"flag"
 	"fmt"
-	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
@@ -16,14 +13,11 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
-	"xidlab/core"
-	"xidlab/core/coretest"
+	"xidlab/harness/check"
+	"xidlab/harness/check/survey"
 	"xidlab/harness/evidence"
-	"xidlab/harness/stress"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
-	"xidlab/internal/lifecycle"
-	"xidlab/internal/sched"
 	"xidlab/variants"
 )
 
@@ -73,11 +67,11 @@ oversubscribed, with the Go GC idle and busy. Every call is recorded and checked
 against the contract. A violation is printed, and saved as JSON and HTML with its
 history. A fifth of the time goes to 256 workers and to one reader that stays open,
 and up to a tenth more to old writers, aborts, pins and unfinished commits.
-With FILEs, checks those histories instead (go doc xidlab/harness/history).
+With FILEs, checks those histories instead (go doc xidlab/harness/check/internal/history).
 
 With -isolation, runs transactions on an MVCC store and looks for isolation
 anomalies; see the manual. FILEs are then transaction histories, as text
-(go doc xidlab/harness/isolation) or in Jepsen's EDN or JSON, compressed or not;
+(go doc xidlab/harness/internal/isolation) or in Jepsen's EDN or JSON, compressed or not;
 - is standard input. -level then also takes strong-session-LEVEL and strict-LEVEL.
 
 EXAMPLES
@@ -119,14 +113,7 @@ EXIT CODES
 				return exit.UsageError(errors.New("-with adds a manager to run, but FILEs and -mutant do not use it: leave one of them out"))
 			}
 			if len(files) > 0 {
-				if f.isolation {
-					levels, err := isolationFiles(inv, f, files)
-					passed := "the isolation level holds in " + format.Plural(len(files), "file") +
-						" (" + format.List(levels, "and") + ")"
-					return inv.Conclude(err, passed, "other levels (-level)", "executions that the files do not record")
-				}
-				return inv.Conclude(checkFiles(inv, f, files), "nothing in "+format.Plural(len(files), "file")+" contradicts the contract",
-					"any answers that are counted as undecided", "why a call never returned, such as a deadlock or a panic", "executions that the files do not record")
+				return checkFiles(inv, f, files)
 			}
 			if f.quick && !flagset.IsSet(fs, "duration") {
 				f.Duration = QuickDuration
@@ -145,10 +132,33 @@ EXIT CODES
 	}
 }
 
-// checkVariants stresses the variants, one after the other, and reports.
+// checkFiles judges histories of calls or, with -isolation, of transactions.
+func checkFiles(inv *base.Invocation, f *checkFlags, files []string) error {
+	others, doing := []string{"variant", "mutant", "workload", "recordings", "save", "quick"}, "recording"
+	if f.isolation {
+		others, doing = append(others, "trace"), "running transactions"
+	}
+	if name := flagset.FirstChanged(f.set, others...); name != "" {
+		return exit.UsageError(fmt.Errorf("-%s applies only to %s, not to checking FILEs: leave it out", name, doing))
+	}
+	const unrecorded = "executions that the files do not record"
+	o, counted := check.Output{Out: inv.Out, Dir: f.out, Self: base.SelfCommand()}, format.Plural(len(files), "file")
+	if f.isolation {
+		levels, err := survey.Files(files, f.levels, o)
+		return inv.Conclude(err, "the isolation level holds in "+counted+" ("+format.List(levels, "and")+")",
+			"other levels (-level)", unrecorded)
+	}
+	return inv.Conclude(check.Histories(files, o), "nothing in "+counted+" contradicts the contract",
+		"any answers that are counted as undecided", "why a call never returned, such as a deadlock or a panic", unrecorded)
+}
+
 func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) error {
 	if f.list {
-		return render.Scripts(inv.Out)
+		w := format.Columns(inv.Out)
+		for _, s := range check.Scripts() {
+			fmt.Fprintf(w, "%s\t%s\n", s.Name(), s.Summary())
+		}
+		return w.Flush()
 	}
 	subjects, off, err := checkSubjects(inv, f)
 	if err != nil {
@@ -169,144 +179,72 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	if err != nil {
 		return err
 	}
-	lacks := map[string][]string{} // asked first: New may block once a manager has
-	gaps := map[string][]string{}
-	var checks []*Subject
-	for _, s := range subjects {
-		checks = append(checks, NewSubject(inv, s))
-		lacks[s.Name], gaps[s.Name] = lifecycle.Ask(s.New, coretest.Lacks), lifecycle.Ask(s.New, unchecked)
-		if f.Trace != "" && base.SessionsOnly(s) {
-			gaps[s.Name] = append(gaps[s.Name], "any savepoints and SSI of the trace")
-		}
-	}
-	if f.Trace != "" {
-		gaps[""] = []string{"the trace as a whole (each recording replays one part of about " + format.Compact(excerptOps) + " operations)"}
-		if f.Workload == "" {
-			gaps[""] = append(gaps[""], "the workloads that provoke races (leave out -trace)")
-		}
-	}
-	scaled, workers := scaleResults{}, scaleWorkers(f, cfg)
-	suite := conformance{}
-	for i, s := range subjects {
-		if r := checks[i].Conformance(ctx); r != nil {
-			suite[s.Name] = r
-		}
-	}
-	defer sched.Perturb(f.Seed)() // in a sim build only it does something
-
-	began := time.Now()
 	show := render.NewProgress(inv.Log)
-	var reports []*stress.Report
-	var unwritten error
-	told := map[string]string{} // the failures of engines, in their own calls
-	for i, s := range subjects {
-		if err != nil || suite.blocked(s.Name) || checks[i].Unfit { // a failure in the suite is reported even so
-			reports = append(reports, new(stress.Report))
-			told[s.Name] = checks[i].Conclude(ctx)
-			continue
-		}
-		cfg.Name, cfg.Manager = s.Name, eitherSize(s)
-		cfg.Budget = f.Duration / time.Duration(len(subjects)) // however long others took: on a busy machine it is more
-		cfg.Progress = show.Part(i, len(subjects), cfg.Budget)
-		scaleBudget := ScaleBudget(cfg.Budget)
-		if workers > 0 {
-			cfg.Budget -= scaleBudget
-		}
-		if f.recordings != "" {
-			cfg.Recorded = saveInto(f.recordings)
-		}
-		var rep *stress.Report
-		rep, err = checks[i].Record(ctx, *cfg)
-		reports = append(reports, rep)
-		if show.Clear(); rep.Violation != nil {
-			unwritten = exit.Join(unwritten, checks[i].WriteViolation(f.out, rep))
-		}
-		if err == nil && workers > 0 {
-			scaled[s.Name] = checks[i].Scale(ctx, workers, scaleBudget, rep)
-			err = ctx.Err()
-		}
-		told[s.Name] = checks[i].Conclude(ctx)
-		if err != nil && len(suite) == 0 {
-			break
-		}
+	cfg.Variants, cfg.Budget = subjects, f.Duration/time.Duration(len(subjects))
+	cfg.Out, cfg.Dir, cfg.Recordings, cfg.Progress = show.Above(inv.Out), f.out, f.recordings, show.Part(0, 1, f.Duration)
+	r, err := inv.Check(ctx, cfg)
+	if show.Clear(); r == nil {
+		return err
 	}
-	show.Clear()
-	broken := brokenBy(subjects, reports, suite, scaled)
-	if broken == nil { // the table would push a failure off the screen
-		unwritten = exit.Join(unwritten, render.Check(inv.Out, cfg, base.Measured(subjects), reports, lacks))
-		fmt.Fprintln(inv.Out)
-	} else if inv.Test != nil {
-		fmt.Fprintln(inv.Out, inv.Test.Rerun, "repeats the check; with -artifacts, it keeps any saved files")
+	if r.Table == "" {
+		fmt.Fprintf(inv.Out, "%s %s repeats the check, although real threads may take another schedule\n", cfg.Self, format.Line(format.Command(inv.Args)))
 	} else {
-		fmt.Fprintf(inv.Out, "%s %s repeats the check, although real threads may take another schedule\n", base.SelfCommand(), format.Line(format.Command(inv.Args)))
+		fmt.Fprintln(inv.Out, r.Table)
 	}
 	inv.LabelModels(f.variant, f.mutant)
-	unwritten = exit.Join(unwritten, save.Save(inv, err != nil, func(e *evidence.File) {
-		e.Check = scaled.addTo(suite.addTo(checkEvidence(f, cfg, subjects, reports, lacks, time.Since(began))))
-		for i := range e.Check.Subjects {
-			s := &e.Check.Subjects[i]
-			s.Violation = cmp.Or(told[s.Subject], s.Violation)
-		}
-	}))
-	switch {
-	case errors.Is(err, context.Canceled):
-		err = exit.WithCode(exit.Interrupted, errors.New("interrupted: the results cover only the histories checked so far"))
-	case err != nil:
-		err = exit.EnvironmentError(err)
-	default:
-		err = idleOn(subjects, reports, suite)
+	if inv.Verdict = r.Verdict; errors.Is(err, context.Canceled) {
+		err = exit.ErrPartial
 	}
-	inv.Verdict = checkVerdict(subjects, reports, suite, scaled, gaps, racesFound(), cmp.Or(broken, err))
-	return exit.Join(broken, exit.Join(err, unwritten))
+	return exit.Join(r.Err, exit.Join(err, save.Save(inv, r.Partial, func(e *evidence.File) { e.Check = r.Evidence })))
 }
 
-// brokenBy is the error of the variants that broke a promise.
-func brokenBy(subjects []variants.Variant, reports []*stress.Report, suite conformance, scaled scaleResults) error {
-	var wrong []string
-	for i, r := range reports {
-		if r.Violation != nil || suite.failed(subjects[i].Name) || scaled[subjects[i].Name].Violation != "" {
-			wrong = append(wrong, subjects[i].Name)
+// isolationVariants shows which anomalies each level shows on each variant.
+func isolationVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) error {
+	if f.list {
+		return survey.List(inv.Out)
+	}
+	if name := flagset.FirstChanged(f.set, "trace", "threads", "recordings"); name != "" {
+		return exit.UsageError(fmt.Errorf("-%s has no meaning with -isolation", name))
+	}
+	subjects, off, err := checkSubjects(inv, f)
+	if err != nil {
+		return exit.UsageError(err)
+	}
+	defer off()
+	if err := f.checkDuration(); err != nil {
+		return err
+	}
+	if f.CPUs != "" { // otherwise the Go runtime's default holds, which follows the quota
+		_, leave, err := enterLimits(inv, f.CPUs)
+		if err != nil {
+			return err
 		}
+		defer leave()
 	}
-	if wrong == nil {
-		return nil
+	save, err := base.NewSaver(inv, f.save, evidence.KindIsolation)
+	if err != nil {
+		return err
 	}
-	return fmt.Errorf("%w by %s", exit.ErrBroken, strings.Join(wrong, ", "))
-}
-
-// idleOn is the error of those on which hardly anything overlapped, unless what was
-// recorded was wrong or too little to tell.
-func idleOn(subjects []variants.Variant, reports []*stress.Report, suite conformance) error {
-	var idle []string
-	skipped := 0
-	for i, r := range reports {
-		if r.Cells == 0 && r.Left == 0 && len(r.Notes) > 0 { // its notes name the workloads
-			skipped++
-			continue
-		}
-		if r.Violation == nil && !suite.failed(subjects[i].Name) && r.Idle() {
-			idle = append(idle, subjects[i].Name)
-		}
+	show := render.NewProgress(inv.Log)
+	r, unwritten := inv.Survey(ctx, survey.Config{
+		Variants: subjects, Workloads: flagset.Split(f.Workload), Levels: flagset.Split(f.levels), Seed: f.Seed,
+		Budget: f.Duration, Progress: show.Part(0, 1, f.Duration),
+		Output: check.Output{Out: show.Above(inv.Out), Dir: f.out, Self: base.SelfCommand()},
+		Flags: func(name string) string {
+			if f.mutant != "" {
+				return "-mutant " + name
+			}
+			return "-variant " + name + f.with.Suffix()
+		},
+	})
+	if show.Clear(); r == nil {
+		return unwritten
 	}
-	if skipped == len(reports) {
-		return exit.UsageError(errors.New("every chosen workload was skipped for lack of a capability: choose others with -workload or -variant"))
-	}
-	if idle == nil {
-		return nil
-	}
-	return exit.EnvironmentError(fmt.Errorf("vacuous check: hardly any operations overlapped on %s; use two idle CPUs, or -threads 8 and a longer -duration", strings.Join(idle, ", ")))
-}
-
-// eitherSize returns a constructor that gives every third manager the small sizes of v. A recording
-// is too short to cross most thresholds of the default sizes.
-func eitherSize(v variants.Variant) func() core.Manager {
-	var made atomic.Int64
-	return func() core.Manager {
-		if made.Add(1)%3 == 0 {
-			return v.Small()
-		}
-		return v.New()
-	}
+	fmt.Fprint(inv.Out, r.Table)
+	inv.LabelModels(f.variant, f.mutant)
+	inv.Verdict = r.Verdict
+	unsaved := save.Save(inv, r.Partial, func(e *evidence.File) { e.Isolation = r.Evidence })
+	return exit.Join(r.Err, exit.Join(unwritten, unsaved))
 }
 
 // checkSubjects returns what to stress, and switches a mutant on until off is

@@ -1,18 +1,20 @@
 package checkcmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/workloads"
-	"xidlab/harness/record"
-	"xidlab/harness/stress"
-	"xidlab/harness/workload"
+	"xidlab/harness/check"
+	"xidlab/harness/measure/workloads"
 	"xidlab/internal/exit"
+	"xidlab/internal/format"
+	"xidlab/internal/inspect"
 	"xidlab/internal/pin"
+	"xidlab/variants"
 )
 
 // Settings are the flags that say what to record. The commands run and mutants fill them in themselves.
@@ -24,62 +26,61 @@ type Settings struct {
 	Pinned                   flagset.Pinned
 }
 
-// Configure turns flags into what to stress and how.
-func Configure(inv *base.Invocation, f *Settings, top pin.Topology) (cfg *stress.Config, notes []string, err error) {
+func (f *Settings) checkDuration() error {
 	if f.Duration <= 0 {
-		return nil, nil, exit.UsageError(fmt.Errorf("-duration %v checks nothing: give a positive one, such as -duration 30s", f.Duration))
+		return exit.UsageError(fmt.Errorf("-duration %v checks nothing: give a positive one, such as -duration 30s", f.Duration))
 	}
-	cfg = &stress.Config{Seed: f.Seed}
-	if cfg.Loads, err = checkLoads(f); err != nil {
-		return nil, nil, exit.UsageError(err)
+	return nil
+}
+
+// Configure turns flags into a config, which still lacks its variants, its budget and its output.
+func Configure(inv *base.Invocation, f *Settings, top pin.Topology) (cfg check.Config, notes []string, err error) {
+	if err := f.checkDuration(); err != nil {
+		return cfg, nil, err
 	}
-	cpus, err := base.ChosenCPUs(f.CPUs, top)
-	if err != nil {
-		return nil, nil, exit.UsageError(err)
+	cfg = check.Config{Seed: f.Seed, Trace: f.Trace, Failed: base.NoteFailure}
+	cfg.Self = base.SelfCommand()
+	cfg.Suite = func(v variants.Variant) bool { // go test runs it on the built-in variants and the mutants
+		return !inspect.BuiltIn(v) && base.HasVariant(inv.Variants, v.Name)
 	}
-	workers, err := checkWorkers(f.Threads, inv.Limits().Threads(len(cpus)))
-	if err != nil {
-		return nil, nil, exit.UsageError(err)
+	if f.Workload != "" || f.Trace == "" {
+		cfg.Loads, err = workloads.Loads(workloads.Check, flagset.Split(f.Workload), "", workloads.PaceMax)
 	}
-	pressures := map[string][]bool{"calm": {false}, "pressure": {true}, "both": {false, true}}[f.Pressure]
-	if pressures == nil {
-		return nil, nil, exit.UsageError(fmt.Errorf("-gc %q: want calm, pressure or both", f.Pressure))
+	if err == nil {
+		cfg.CPUs, err = base.ChosenCPUs(f.CPUs, top)
 	}
-	pinned := []bool{true, false}
-	switch f.Pinned {
-	case flagset.PinnedTrue:
-		pinned = []bool{true}
-	case flagset.PinnedFalse:
-		pinned = []bool{false}
+	if err == nil {
+		cfg.Workers, err = checkWorkers(f.Threads, inv.Limits().Threads(len(cfg.CPUs)))
 	}
-	if pinned[0] {
-		if err := inv.TryPins(cpus); err != nil {
-			if f.Pinned != flagset.PinnedAuto {
-				return nil, nil, exit.EnvironmentError(fmt.Errorf("%w; use -pinned=false to run unpinned", err))
-			}
-			notes = append(notes, fmt.Sprintf("%v: all workloads are recorded without CPU pinning", err))
-			pinned = []bool{false}
+	cfg.Pressure = map[string][]bool{"calm": {false}, "pressure": {true}, "both": {false, true}}[f.Pressure]
+	if err == nil && cfg.Pressure == nil {
+		err = fmt.Errorf("-gc %q: want calm, pressure or both", f.Pressure)
+	}
+	if err := cmp.Or(err, format.CheckName("clock", f.Clock, []string{"tsc", "counter", "both"})); err != nil {
+		return cfg, nil, exit.UsageError(err)
+	}
+	if f.Workload == "" && f.Trace == "" {
+		if cfg.ScaleWorkers = check.StoreWorkers; f.Threads != "" {
+			cfg.ScaleWorkers = slices.Max(cfg.Workers)
 		}
 	}
-	var note string
-	if cfg.Clocks, note, err = checkClocks(f.Clock, top); err != nil {
-		return nil, nil, err
+	if f.Pinned != flagset.PinnedFalse {
+		switch err := inv.TryPins(cfg.CPUs); {
+		case err == nil && f.Pinned == flagset.PinnedTrue:
+			cfg.Pinned = []bool{true}
+		case err == nil:
+			cfg.Pinned = []bool{true, false}
+		case f.Pinned == flagset.PinnedAuto:
+			notes = append(notes, fmt.Sprintf("%v: all workloads are recorded without CPU pinning", err))
+		default:
+			return cfg, nil, exit.EnvironmentError(fmt.Errorf("%w; use -pinned=false to run unpinned", err))
+		}
 	}
-	if note != "" {
-		notes = append(notes, note)
-	}
-	for _, n := range workers {
-		for _, p := range pinned {
-			if p && n > len(cpus) && len(pinned) > 1 {
-				continue // they would take turns as unpinned ones do
-			}
-			for _, pressure := range pressures {
-				m := stress.Mode{Workers: n, Pressure: pressure}
-				if p {
-					m.CPUs = cpus
-				}
-				cfg.Modes = append(cfg.Modes, m)
-			}
+	if f.Clock != "counter" {
+		if cfg.Clocks, err = check.TimeStampCounters(top.Order(), f.Clock == "both"); err != nil && f.Clock == "tsc" {
+			return cfg, nil, exit.EnvironmentError(fmt.Errorf("%w; use -clock counter instead", err))
+		} else if err != nil {
+			notes = append(notes, fmt.Sprintf("%v: all timestamps come from the atomic counter", err))
 		}
 	}
 	return cfg, notes, nil
@@ -114,69 +115,4 @@ func checkWorkers(list string, cpus int) ([]int, error) {
 		err = fmt.Errorf("-threads %s: operations cannot overlap with one worker; give 2 or more", list)
 	}
 	return workers, err
-}
-
-// scriptRoom is the most transactions that a worker of a script with plain calls keeps open.
-const scriptRoom = 10
-
-// fitModes lowers the workers to a manager's room for open transactions. If the scripts with plain calls would
-// still fit in no mode, it adds modes with fewer workers. The writers of a manager with room for one take turns.
-func fitModes(modes []stress.Mode, room int, sessionsOnly bool) (fitted []stress.Mode, lowered bool) {
-	if room == 1 {
-		return modes, false
-	}
-	add := func(m stress.Mode, workers int) {
-		m.Workers = min(m.Workers, workers)
-		if !slices.ContainsFunc(fitted, func(other stress.Mode) bool { return other.String() == m.String() }) {
-			fitted = append(fitted, m)
-		}
-	}
-	for _, m := range modes {
-		add(m, room)
-		if lowered = lowered || m.Workers > room; !sessionsOnly && m.Workers == modes[0].Workers { // the lowest
-			add(m, max(room/scriptRoom, 2))
-		}
-	}
-	return fitted, lowered
-}
-
-// checkClocks returns the clocks of that name. They are of all CPUs on which this
-// process may run.
-func checkClocks(name string, top pin.Topology) (clocks []*record.Clock, note string, err error) {
-	if err := workload.CheckName("clock", name, []string{"tsc", "counter", "both"}); err != nil {
-		return nil, "", exit.UsageError(err)
-	}
-	if name != "counter" {
-		tsc, err := record.NewTSC(top.Order())
-		switch {
-		case err == nil:
-			clocks = append(clocks, tsc)
-		case name == "tsc":
-			return nil, "", exit.EnvironmentError(fmt.Errorf("%w; use -clock counter instead", err))
-		default:
-			note = fmt.Sprintf("%v: all timestamps come from the atomic counter", err)
-		}
-	}
-	if name != "tsc" {
-		clocks = append(clocks, record.NewCounter())
-	}
-	return clocks, note, nil
-}
-
-// checkLoads returns the workloads that f asks for: scripts, and those that run
-// has too.
-func checkLoads(f *Settings) (loads []workload.Load, err error) {
-	if f.Workload != "" || f.Trace == "" {
-		if loads, err = base.ChosenLoads(workloads.Check, f.Workload, "", base.PaceMax); err != nil {
-			return nil, err
-		}
-	}
-	isScript := func(l workload.Load) bool { _, is := l.(*stress.Script); return is }
-	others := slices.DeleteFunc(slices.Clone(loads), isScript)
-	loads = append(slices.DeleteFunc(loads, func(l workload.Load) bool { return !isScript(l) }), others...)
-	if f.Trace == "" {
-		return loads, nil
-	}
-	replayed, err := readExcerpts(f.Trace)
-	return append(loads, replayed), err
 }

@@ -3,8 +3,8 @@
 package checkcmd
 
 import (
-	"xidlab/cli/internal/search"
 	"xidlab/core"
+	"xidlab/harness/explore/search"
 )
 
 // openMutant returns how to make the mutant of that name, and switches it on until

@@ -11,14 +11,13 @@ import (
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
 	"xidlab/cli/internal/predict"
-	"xidlab/cli/internal/scale"
-	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
+	"xidlab/harness/check"
+	"xidlab/harness/check/survey"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
-	"xidlab/harness/stress"
-	"xidlab/harness/survey"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/pin"
@@ -73,35 +72,24 @@ func System(midway func(context.Context)) base.System {
 		},
 		Simulator: formulaSimulator(midway),
 		Published: publishedTrials,
-		Scale: func(ctx context.Context, cfg scale.Config) scale.Result {
-			cfg.Commits, cfg.Budget = 100, 0
-			return host.Scale(ctx, cfg)
-		},
-		// One round for each second of the check, of which the histories get at least four fifths.
-		Stress: func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
-			cfg.Rounds, cfg.Steps, cfg.Interleave = max(int(cfg.Budget*5/4/time.Second), 1), 2, true
-			recordings := 0
+		// One round for each second of the check.
+		Check: func(ctx context.Context, cfg check.Config) (*check.Report, error) {
+			cfg.Counts = &check.Counts{Rounds: max(int(cfg.Budget/time.Second), 1), Steps: 2, Commits: 100}
+			steps := 0
 			cfg.Progress = func(float64, string) {
-				if recordings++; recordings == 2 {
+				if steps++; steps == 2 {
 					midway(ctx)
 				}
 			}
-			return host.Stress(ctx, cfg)
+			return host.Check(ctx, cfg)
 		},
 		// One run for each 100 ms of the budget.
 		Survey: func(ctx context.Context, cfg survey.Config) (*survey.Report, error) {
-			counted, stop := context.WithCancel(ctx)
-			defer stop()
-			runs := cfg.Budget / (100 * time.Millisecond)
-			cfg.Budget = runs * time.Hour
-			cfg.Progress = func(float64, string) {
-				midway(ctx)
-				if runs--; runs == 0 {
-					stop()
-				}
+			if cfg.Runs = int(cfg.Budget/(100*time.Millisecond)) / len(cfg.Variants); cfg.Runs == 0 {
+				cfg.Budget = 0
 			}
-			r, _ := host.Survey(counted, cfg) // its only error is the context's
-			return r, ctx.Err()
+			cfg.Progress = func(float64, string) { midway(ctx) }
+			return host.Survey(ctx, cfg)
 		},
 		// A slice takes a minute, and so the state is saved before every block.
 		Gate: func(ctx context.Context, cfg *gate.Config, s *gate.State) error {

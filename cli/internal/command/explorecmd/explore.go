@@ -31,13 +31,12 @@ type exploreFlags struct {
 	starvation                         bool
 	with                               base.WithFlag
 	replay, out, save                  string
-	test                               *base.Test // or nil
 }
 
 const exploreBudget = 3 * time.Minute
 
 func Command(inv *base.Invocation) *ffcli.Command {
-	f := &exploreFlags{test: inv.Test}
+	f := &exploreFlags{}
 	fs := flagset.New("explore", &inv.Help)
 	f.with.Define(fs)
 	flagset.List(fs, &f.variant, "variant", "only these variants, `NAME,...` (see xbench list)")

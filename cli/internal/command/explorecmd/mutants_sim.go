@@ -8,19 +8,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/checkcmd"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
-	"xidlab/cli/internal/search"
-	"xidlab/core"
 	"xidlab/harness/evidence"
-	"xidlab/harness/stress"
+	"xidlab/harness/explore/search"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
-	"xidlab/internal/sched"
 	"xidlab/variants"
 )
 
@@ -72,18 +67,4 @@ func killMutants(ctx context.Context, inv *base.Invocation, f *mutantsFlags) err
 	}
 	fmt.Fprintf(inv.Out, "\nall %d mutants were killed\n", len(chosen))
 	return unsaved
-}
-
-type worker struct{ *base.Invocation }
-
-// stressMutant is a [search.Worker.Stress].
-func (w worker) stressMutant(ctx context.Context, name string, open func() core.Manager, seed uint64, limit time.Duration) (*stress.Report, error) {
-	f := &checkcmd.Settings{Clock: "both", Pressure: "both", Duration: checkcmd.QuickDuration, Seed: seed}
-	cfg, _, err := checkcmd.Configure(w.Invocation, f, w.Topology())
-	if err != nil {
-		return nil, err
-	}
-	cfg.Name, cfg.Manager, cfg.Budget = name, open, min(f.Duration, limit)
-	defer sched.Perturb(seed)()
-	return w.Stress(ctx, *cfg)
 }

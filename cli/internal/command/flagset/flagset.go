@@ -11,8 +11,8 @@ import (
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
-	"xidlab/harness/workload"
 	"xidlab/internal/exit"
+	"xidlab/internal/format"
 )
 
 // A Pinned is true, false, both, or what fits. Without a value it is true,
@@ -90,7 +90,7 @@ func explain(fs *flag.FlagSet, complaint string) error {
 	if name, ok := strings.CutPrefix(complaint, undefined); ok {
 		var known []string
 		fs.VisitAll(func(f *flag.Flag) { known = append(known, f.Name) })
-		if suggestion := workload.CheckName("flag", name, known); suggestion != nil {
+		if suggestion := format.CheckName("flag", name, known); suggestion != nil {
 			return exit.UsageError(suggestion)
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/workloads"
+	"xidlab/harness/measure/oltp"
+	"xidlab/harness/measure/workloads"
 	"xidlab/internal/build"
-	"xidlab/internal/oltp"
 	"xidlab/internal/test/testsize"
 )
 

@@ -50,7 +50,7 @@ func (f *gateFlags) report(inv *base.Invocation, r *gate.Result, logged int) (er
 func (f *gateFlags) writeSamples(s *gate.State) (err error) {
 	for side, name := range sampleFiles {
 		if f.samples != "" && err == nil {
-			err = base.WriteFileAll(filepath.Join(f.samples, name), func(w io.Writer) error { return s.WriteSamples(w, gate.Side(side)) })
+			err = atomicfile.Create(filepath.Join(f.samples, name), func(w io.Writer) error { return s.WriteSamples(w, gate.Side(side)) })
 		}
 	}
 	return err

@@ -10,10 +10,10 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/workloads"
 	"xidlab/harness/gate"
+	"xidlab/harness/measure/oltp"
+	"xidlab/harness/measure/workloads"
 	"xidlab/internal/build"
-	"xidlab/internal/oltp"
 	"xidlab/variants"
 )
 

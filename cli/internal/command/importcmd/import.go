@@ -18,8 +18,8 @@ import (
 	"xidlab/cli/internal/render"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/pglog"
-	"xidlab/harness/workload"
 	"xidlab/internal/exit"
+	"xidlab/internal/format"
 	"xidlab/internal/spill"
 )
 
@@ -117,7 +117,7 @@ func withoutFormat(args []string) (files []string, err error) {
 	}
 	if len(args) > 1 && strings.HasPrefix(args[0], "pg-") && !strings.ContainsAny(args[0], "./") {
 		if _, err := os.Stat(args[0]); err != nil {
-			return nil, fmt.Errorf("%w; the format is detected automatically", workload.CheckName("format", args[0], []string{formatPgCSVLog}))
+			return nil, fmt.Errorf("%w; the format is detected automatically", format.CheckName("format", args[0], []string{formatPgCSVLog}))
 		}
 	}
 	return args, nil

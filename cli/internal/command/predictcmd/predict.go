@@ -20,8 +20,8 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
-	"xidlab/cli/internal/workloads"
 	"xidlab/harness/evidence"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/plot"
 	"xidlab/harness/workload"
 	"xidlab/internal/build"
@@ -169,7 +169,7 @@ func (f *predictFlags) chosenCores(p *evidence.Profile) ([]int, error) {
 
 // chosenWorkloads returns the workloads of a list of names and of -trace.
 func (f *predictFlags) chosenWorkloads(list string) (chosen []predict.Workload, err error) {
-	loads, err := base.ChosenLoads(workloads.Predict, list, f.trace, base.PaceMax)
+	loads, err := workloads.Loads(workloads.Predict, flagset.Split(list), f.trace, workloads.PaceMax)
 	for _, l := range loads {
 		w := predict.Workload{Name: l.Name(), Unit: "transaction", Trace: f.trace}
 		if mix, ok := l.(*workload.Mix); ok {

@@ -10,7 +10,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/predict"
-	"xidlab/cli/internal/workloads"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/internal/test/testfile"
 )

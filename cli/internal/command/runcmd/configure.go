@@ -10,11 +10,11 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
+	"xidlab/harness/check"
 	"xidlab/harness/costs"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
-	"xidlab/harness/stress"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/pin"
@@ -44,7 +44,7 @@ const (
 	goroutinesPerCPU, leastGoroutines = 32, 64
 
 	quickRows   = 25_000 // filling the store takes longer than a short sample
-	manyWorkers = checkcmd.StoreWorkers
+	manyWorkers = check.StoreWorkers
 	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
 	traceWeight   = 3
 	sessionWeight = 2 // likewise, with two workloads
@@ -61,7 +61,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if f.slices < 0 {
 		return nil, exit.UsageError(fmt.Errorf("-slices %d: give a positive number", f.slices))
 	}
-	cfg := &harness.Config{Budget: f.duration, Slices: f.slices, Seed: f.seed, Paced: f.pace != base.PaceMax, Explained: f.explain}
+	cfg := &harness.Config{Budget: f.duration, Slices: f.slices, Seed: f.seed, Paced: f.pace != workloads.PaceMax, Explained: f.explain}
 	if cfg.Rates, err = parseRates(f.rate); err != nil {
 		return nil, exit.UsageError(err)
 	}
@@ -95,7 +95,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	}
 	if f.costs {
 		cfg.Loads = costs.Loads()
-	} else if cfg.Loads, err = base.ChosenLoads(workloads.Run, f.workload, f.trace, f.pace); err != nil {
+	} else if cfg.Loads, err = workloads.Loads(workloads.Run, flagset.Split(f.workload), f.trace, f.pace); err != nil {
 		return nil, exit.UsageError(err)
 	}
 	var caveats []string
@@ -153,12 +153,12 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if cfg.Paced {
 		notes = append(notes, "in a paced replay, ns/op is mostly waiting: read the latencies instead; -duration determines how much of the trace a sample covers")
 	}
-	check := &checkcmd.Settings{Duration: plan.check, Seed: f.seed, CPUs: f.cpus, Clock: "both", Pressure: "both"}
+	settings := &checkcmd.Settings{Duration: plan.check, Seed: f.seed, CPUs: f.cpus, Clock: "both", Pressure: "both"}
 	if f.pinned == flagset.PinnedFalse {
-		check.Pinned = flagset.PinnedFalse
+		settings.Pinned = flagset.PinnedFalse
 	}
-	plan.recording = func(top pin.Topology) (*stress.Config, error) {
-		cfg, _, err := checkcmd.Configure(inv, check, top) // its notes name fallbacks that leave the check sound
+	plan.recording = func(top pin.Topology) (check.Config, error) {
+		cfg, _, err := checkcmd.Configure(inv, settings, top) // its notes name fallbacks that leave the check sound
 		return cfg, err
 	}
 	limited := m.caveats(f, plan)

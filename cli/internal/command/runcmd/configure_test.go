@@ -22,7 +22,6 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/result"
-	"xidlab/harness/stress"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/pin"
@@ -159,8 +158,8 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if len(check.Modes) > 8 || slices.ContainsFunc(check.Modes, func(m stress.Mode) bool { return m.Workers > 64 }) {
-				t.Errorf("the check has the modes %v, want at most 8, with at most 64 workers", check.Modes)
+			if len(check.Workers) > 2 || slices.Max(check.Workers) > 64 {
+				t.Errorf("the check has the workers %v, want at most two numbers up to 64", check.Workers)
 			}
 		})
 	}

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"xidlab/harness"
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
-	"xidlab/internal/oltp"
 )
 
 // planCurve thins the default thread counts, which are the powers of two and the highest count, to as many as a

@@ -13,8 +13,9 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/costs"
+	"xidlab/harness/measure/oltp"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
-	"xidlab/internal/oltp"
 )
 
 // runFlags are the flags of xbench run, as typed. Only [configure] and its helpers read them.
@@ -49,7 +50,7 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	base.DefineBaseline(fs, &f.baseline, "your xid engine, "+result.Baseline+" or the first")
 	flagset.List(fs, &f.workload, "workload", "only these workloads, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` (see xbench import) instead of the\n\tdefault workloads")
-	fs.StringVar(&f.pace, "pace", base.PaceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
+	fs.StringVar(&f.pace, "pace", workloads.PaceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
 	flagset.List(fs, &f.rate, "rate", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M); the scorecard's\n"+
 		"\tp99 is that at the lowest rate, or else at 100k")
 	flagset.List(fs, &f.threads, "threads", "thread counts, `N,...` (default: about five from 1 to the number of\n"+

@@ -4,12 +4,12 @@ import (
 	"slices"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
+	"xidlab/harness/measure/oltp"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
-	"xidlab/internal/oltp"
 	"xidlab/variants"
 )
 

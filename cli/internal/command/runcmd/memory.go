@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/harness/measure/oltp"
 	"xidlab/internal/lifecycle"
-	"xidlab/internal/oltp"
 	"xidlab/variants"
 )
 

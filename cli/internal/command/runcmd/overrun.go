@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"xidlab/harness"
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 )
 

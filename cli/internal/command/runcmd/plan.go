@@ -7,8 +7,8 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/endure"
 	"xidlab/harness"
+	"xidlab/harness/check"
 	"xidlab/harness/result"
-	"xidlab/harness/stress"
 	"xidlab/internal/pin"
 	"xidlab/variants"
 )
@@ -16,11 +16,11 @@ import (
 // A runPlan is what a run does. [configure] makes it from the flags, which nothing reads after that.
 type runPlan struct {
 	variants  []variants.Variant
-	notes     []string                                   // what will differ from what a reader expects
-	caveats   []string                                   // for the result
-	check     time.Duration                              // for each built-in variant; 0 skips the stage
-	recording func(pin.Topology) (*stress.Config, error) // calibrates the clocks for the check
-	endurance endure.Config                              // a Length of 0 skips the stage
+	notes     []string                                 // what will differ from what a reader expects
+	caveats   []string                                 // for the result
+	check     time.Duration                            // for each built-in variant; 0 skips the stage
+	recording func(pin.Topology) (check.Config, error) // calibrates the clocks for the check
+	endurance endure.Config                            // a Length of 0 skips the stage
 	workloads *harness.Config
 	onStore   map[string]*harness.Config // by the names of result.StoreStages; a skipped stage has no entry
 	scorecard bool

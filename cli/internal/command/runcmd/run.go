@@ -12,12 +12,12 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/checkcmd"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/result"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/inspect"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/pin"
 	"xidlab/variants"
@@ -123,7 +123,7 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 			inv.Note(format.Line(v.Name) + " gets no CSN hints in the store, because its Sequences reports false: " +
 				"see go doc xidlab/core.Sequencer")
 		}
-		if lifecycle.Ask(v.New, checkcmd.BypassesSessions) {
+		if lifecycle.Ask(v.New, inspect.BypassesSessions) {
 			fmt.Fprintf(inv.Log, "note: the sessions of %s name a manager of another type, so plain calls replace them: see go doc xidlab/core.Open\n", format.Line(v.Name))
 		}
 	}

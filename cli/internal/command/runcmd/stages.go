@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/checkcmd"
 	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/render"
 	"xidlab/core"
 	"xidlab/harness"
+	"xidlab/harness/check"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
@@ -113,7 +113,7 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	cfg, show := s.plan.endurance, render.NewProgress(s.Log)
 	defer show.Clear()
 	show.Stage(fmt.Sprintf("endurance: %s, %v each", format.Plural(len(pending), "variant"), cfg.Length))
-	cfg.Clock, cfg.Heap, cfg.Patience = s.plan.workloads.Clock, endure.LiveHeap, checkcmd.ConformanceTimeout
+	cfg.Clock, cfg.Heap, cfg.Patience = s.plan.workloads.Clock, lifecycle.LiveHeap, check.Timeout
 	cfg.StallLimit, cfg.CPUTime = endure.StallLimit(cfg.Goroutines, s.plan.machine.procs), endure.ReadCPUTime
 	for i, v := range pending {
 		if err := lifecycle.Ask(v.New, func(m core.Manager) error { return workload.NeedOpen(m, cfg.Goroutines) }); err != nil && !base.OneWriter(v) {

@@ -8,11 +8,11 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/core"
 	"xidlab/harness"
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/lifecycle"
-	"xidlab/internal/oltp"
 	"xidlab/internal/verdict"
 	"xidlab/variants"
 )

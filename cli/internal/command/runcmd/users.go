@@ -7,11 +7,11 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
-	"xidlab/internal/oltp"
 	"xidlab/variants"
 )
 

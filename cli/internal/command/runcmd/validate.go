@@ -7,7 +7,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/internal/oltp"
+	"xidlab/harness/measure/oltp"
 	"xidlab/variants"
 )
 

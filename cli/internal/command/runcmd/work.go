@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"xidlab/harness/measure/oltp"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/verdict"
 )

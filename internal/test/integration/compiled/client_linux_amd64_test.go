@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/harness/record"
+	"xidlab/harness/check/script"
 )
 
 // A handle says how a client calls the manager.
@@ -19,7 +19,7 @@ const (
 // A client has at most one transaction and one guard. One goroutine at a time uses it, and its calls are recorded.
 type client struct {
 	e       *execution
-	w       *record.Worker
+	w       *script.Worker
 	only    core.SessionManager // nil if the manager has plain calls
 	session core.Session        // nil for plain calls
 
@@ -32,7 +32,7 @@ type client struct {
 
 // newClient uses a session in any case if the manager has no plain calls.
 func (e *execution) newClient(h handle) *client {
-	c := &client{e: e, w: e.recorder.Worker(len(e.clients))}
+	c := &client{e: e, w: e.recording.Workers[len(e.clients)]}
 	only, sessionsOnly := core.AsSessionsOnly(c.w.Recorded())
 	if c.only = only.Design; sessionsOnly || h == bySession {
 		c.session = c.w.Open()
@@ -65,11 +65,11 @@ func (c *client) begin() {
 	must(err)
 }
 
-func (c *client) commit()   { c.end(core.Session.Commit, (*record.Worker).Commit) }
-func (c *client) rollback() { c.end(core.Session.Rollback, (*record.Worker).Rollback) }
+func (c *client) commit()   { c.end(core.Session.Commit, (*script.Worker).Commit) }
+func (c *client) rollback() { c.end(core.Session.Rollback, (*script.Worker).Rollback) }
 
 // end finishes the client's transaction, if it has one.
-func (c *client) end(inSession func(core.Session) error, plain func(*record.Worker, core.Xid) error) {
+func (c *client) end(inSession func(core.Session) error, plain func(*script.Worker, core.Xid) error) {
 	switch {
 	case !c.active:
 	case c.session != nil:

@@ -7,28 +7,26 @@ import (
 	"runtime/debug"
 
 	"xidlab/core"
-	"xidlab/harness/check"
-	"xidlab/harness/record"
+	"xidlab/harness/check/script"
 	"xidlab/internal/onerow"
 )
 
 // An execution is one run of a program on a new manager, with one pause.
 type execution struct {
-	recorder *record.Recorder
-	clients  []*client
-	xids     []core.Xid // those that the clients ask about; it changes only while no other goroutine of the test runs
-	running  int        // the goroutines whose result is outstanding
-	results  chan error
+	recording *script.Recording
+	clients   []*client
+	xids      []core.Xid // those that the clients ask about; it changes only while no other goroutine of the test runs
+	running   int        // the goroutines whose result is outstanding
+	results   chan error
 }
 
-// Each client has a worker of the recorder.
+// Each client has a worker of the recording.
 const mostClients = 24
 
 func newExecution(m core.Manager) *execution {
-	limits := record.Limits{Ops: 8, Xids: 32}
 	return &execution{
-		recorder: record.New(onerow.Wrap(m), record.NewCounter(), mostClients, limits),
-		results:  make(chan error, mostClients),
+		recording: script.Record(onerow.Wrap(m), mostClients, 8, 0),
+		results:   make(chan error, mostClients),
 	}
 }
 
@@ -138,16 +136,10 @@ func (e *execution) finish() {
 }
 
 func (e *execution) judge() error {
-	idle := onerow.CheckIdle(e.recorder.Worker(0).Recorded())
+	idle := onerow.CheckIdle(e.recording.Workers[0].Recorded())
 	for _, c := range e.clients {
 		c.w.Pause()
 	}
-	h := e.recorder.Take()
-	if err := errors.Join(e.recorder.Err(), h.Validate(), idle); err != nil {
-		return err
-	}
-	if v := check.Check(h).Violation; v != nil {
-		return errors.New(v.String())
-	}
-	return nil
+	_, _, err := script.Judge(e.recording)
+	return errors.Join(err, idle)
 }

@@ -115,7 +115,7 @@ func (t *tracer) list() (stops []stop, err error) {
 // isProduct reports whether the thread may pause in a function. A pause in the runtime could block the whole process.
 func isProduct(function string) bool {
 	return hasPrefix(function, "xidlab/", "slices.", "sync/atomic.", "sync.(", "internal/sync.(*Mutex)") &&
-		!hasPrefix(function, "xidlab/harness/record.", "xidlab/internal/onerow.", "xidlab/internal/sched.",
+		!hasPrefix(function, "xidlab/harness/check/internal/record.", "xidlab/internal/onerow.", "xidlab/internal/sched.",
 			"xidlab/internal/test/")
 }
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"xidlab/core"
-	"xidlab/internal/oltp/cpuwork"
+	"xidlab/harness/measure/oltp/cpuwork"
 	"xidlab/variants/epoch"
 )
 

@@ -1,6 +1,0 @@
-//go:build !race
-
-package checkcmd
-
-// racesFound returns how many data races the race detector has reported.
-func racesFound() int { return 0 }

@@ -1,0 +1,17 @@
+//go:build !sim
+
+package xidtest
+
+import (
+	"errors"
+	"io"
+
+	"xidlab/variants"
+)
+
+func serveIfWorker(variants.Variant) {}
+
+// explore is not called in this build, because [Explore] rebuilds the test.
+func (size) explore(*call, variants.Variant, io.Writer, func(string)) error {
+	return errors.New("the model checker needs the build tag sim")
+}

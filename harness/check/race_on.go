@@ -1,0 +1,7 @@
+//go:build race
+
+package check
+
+import "runtime"
+
+func racesFound() int { return runtime.RaceErrors() }

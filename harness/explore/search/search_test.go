@@ -1,0 +1,50 @@
+//go:build sim
+
+package search
+
+import (
+	"strings"
+	"testing"
+
+	"xidlab/harness/evidence"
+)
+
+// However slow the machine is, most searches start.
+func TestShortBudgetIsExtended(t *testing.T) {
+	for _, mistakes := range []bool{false, true} {
+		f := &Config{Budget: leastExtended, Processes: 1, mistakes: mistakes}
+		jobs := mistakeJobs()
+		if !mistakes {
+			plan := Plan{Subjects: []Job{{Variant: "rwmutex"}}, Programs: Programs()[:5]}
+			jobs = plan.Jobs()
+		}
+		found, err := f.search(t.Context(), jobs, func(*Job, *Outcome) {})
+		if err != nil || !found.mostRan {
+			t.Errorf("mistakes %v: %v, and not checked: %q", mistakes, err, found.gaps)
+		}
+	}
+}
+
+func TestFewProgressChecksAreNoPass(t *testing.T) {
+	f := findings{Explore: &evidence.Explore{Waits: make([]evidence.Wait, 1)}, waits: Waits{Subjects: []string{"mine"}}}
+	for _, f.mostRan = range []bool{false, true} {
+		if err := f.fault(); (err == nil) != f.mostRan {
+			t.Errorf("most jobs ran: %v; %v", f.mostRan, err)
+		}
+	}
+}
+
+func TestEachMissingVerdictIsListedBesideAFailure(t *testing.T) {
+	var out strings.Builder
+	f := findings{Explore: &evidence.Explore{}, failed: []string{"racy"}, undecided: []string{"a: why", "b: why"}}
+	_, err := f.conclude(&out, &Config{}, nil)
+	if err == nil || !strings.Contains(out.String(), "a: why\n  b: why") {
+		t.Errorf("%v, after %q", err, &out)
+	}
+}
+
+func TestMistakesThatWereNotSearchedAreMissing(t *testing.T) {
+	if _, missed := describeMistakes(Evidence(mistakeJobs(), make([]*Outcome, 5), "")); len(missed) != 5 {
+		t.Errorf("%q are missing", missed)
+	}
+}

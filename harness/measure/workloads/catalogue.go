@@ -1,0 +1,166 @@
+// Package workloads is the catalogue of the workloads that the commands of xbench take by name.
+package workloads
+
+import (
+	"cmp"
+	"slices"
+
+	"xidlab/harness/check"
+	"xidlab/harness/measure/oltp"
+	"xidlab/harness/result"
+	"xidlab/harness/trace/replay"
+	"xidlab/harness/workload"
+	"xidlab/internal/parameter"
+)
+
+// The workloads that commands treat specially.
+const (
+	BuiltinTrace  = replay.Builtin
+	Guarded       = "session-guarded" // it takes the parameters work and active
+	OldRows       = "old-rows"        // its setup is a million transactions
+	StalledVacuum = "stalled-vacuum"  // a benchmark of package gate/workloads
+
+	SessionRollback = "session-rollback" // another one
+)
+
+// A Command takes workloads by name.
+type Command string
+
+const (
+	Run     Command = "run"
+	Check   Command = "check"
+	Gate    Command = "gate"
+	Predict Command = "predict"
+)
+
+// An Entry is one workload.
+type Entry struct {
+	Name, Summary string
+	Load          workload.Load // nil for BuiltinTrace, which depends on -pace, and for those of the gate alone
+	Kind          result.Kind
+	Scorecard     bool // it is no default workload, but the default run adds it for the scorecard
+	*Group
+}
+
+// A Group has what some entries share.
+type Group struct {
+	Heading string // in xbench list
+	Default bool   // run and check use it unless the user names workloads
+	Only    Command
+	// Refusals has the cause and the remedy for each command that cannot use the workloads. If Only is set, its
+	// text is that for all other commands.
+	Refusals map[Command]string
+}
+
+const notGated = "is not among the gate's benchmarks: " +
+	"measure it with xbench run at both commits, and use xbench compare"
+
+var (
+	defaults = &Group{Heading: "WORKLOADS", Default: true}
+	store    = &Group{Heading: defaults.Heading, Refusals: map[Command]string{
+		Check: "runs on the store: xbench run checks its sums, and check -isolation checks the store if you leave out -workload",
+		Predict: "starts goroutines, which predict cannot simulate: measure it with xbench run, " +
+			"or predict " + Guarded + "/work=20us with your transaction's time",
+	}}
+	operations = &Group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; " +
+		"old-rows and those below it also by default"}
+	levels = &Group{Refusals: map[Command]string{Gate: notGated},
+		Heading: "ON AN MVCC STORE, run only when named; -workload ssi (serializable snapshot isolation) selects all"}
+	scripts = &Group{Heading: "ONLY FOR xbench check", Default: true, Only: Check,
+		Refusals: map[Command]string{Check: "makes random calls for the history checker: give it to xbench check"}}
+	gateOnly = &Group{Heading: "ONLY FOR xbench gate", Only: Gate,
+		Refusals: map[Command]string{Gate: "exists only as a Go benchmark: give it to xbench gate"}}
+)
+
+// scorecard has the single operations that the scorecard uses, and their kinds.
+var scorecard = map[string]result.Kind{
+	OldRows: result.KindCalls,
+
+	"txn-horizon/oldest=required": result.KindCalls, "txn-horizon/oldest=active": result.KindCalls,
+	"session-txn": result.KindSessions, "session-guarded": result.KindSessions,
+	"session-horizon": result.KindHorizon,
+}
+
+// curves has the microbenchmarks that a default run measures at all its thread counts.
+var curves = []string{"txn", "mixed", "session-guarded"}
+
+// HasCurve reports whether the workload is one of curves.
+func (e Entry) HasCurve() bool { return slices.Contains(curves, e.Name) }
+
+// All returns the catalogue, in the order of xbench list.
+func All() (all []Entry) {
+	all = add(all, defaults, workload.All()...)
+	all = append(all, Entry{Name: BuiltinTrace, Kind: result.KindTrace, Group: defaults,
+		Summary: "replay of a PostgreSQL log: pgbench at several isolation levels, " +
+			"with savepoints and a long-running reader"})
+	all = add(all, store, oltp.Presets()...)
+	all = add(all, operations, workload.Operations()...)
+	all = add(all, levels, workload.Stored()...)
+	all = add(all, scripts, check.Scripts()...)
+	return append(all, Entry{Name: StalledVacuum, Kind: result.KindCalls, Group: gateOnly,
+		Summary: "memory that a transaction leaves behind while the vacuum is stalled"},
+		Entry{Name: SessionRollback, Kind: result.KindSessions, Group: gateOnly,
+			Summary: "aborting transactions through each worker's own session: Begin, Rollback"})
+}
+
+type summarized interface {
+	workload.Load
+	Summary() string
+}
+
+func add[L summarized](all []Entry, g *Group, loads ...L) []Entry {
+	for _, l := range loads {
+		all = append(all, Entry{l.Name(), l.Summary(), l, Facts(l).Kind, scorecard[l.Name()] != "", g})
+	}
+	return all
+}
+
+// Facts describes a workload for the rows of a result.
+func Facts(l workload.Load) result.RowFacts {
+	switch l := l.(type) {
+	case *oltp.Load:
+		return result.RowFacts{Kind: result.KindStore, Defaults: parameter.Defaults(l.Parameters())}
+	case *replay.Load:
+		return result.RowFacts{Kind: result.KindTrace}
+	}
+	if slices.ContainsFunc(workload.Stored(), func(mix *workload.Mix) bool { return mix.Name() == l.Name() }) {
+		return result.RowFacts{Kind: result.KindLevels}
+	}
+	return result.RowFacts{Kind: cmp.Or(scorecard[l.Name()], scorecard[parameter.Base(l.Name())], result.KindCalls)}
+}
+
+// Refusal says why a command cannot use the workloads, and what to do instead. It is "" if the command can.
+func (g *Group) Refusal(by Command) string {
+	if g.Only == by {
+		return ""
+	}
+	return g.Refusals[cmp.Or(g.Only, by)]
+}
+
+// Names returns those of the entries that keep selects.
+func Names(keep func(Entry) bool) (names []string) {
+	for _, e := range All() {
+		if keep(e) {
+			names = append(names, e.Name)
+		}
+	}
+	return names
+}
+
+// StoreNames returns those of the workloads that take the parameters of the store.
+func StoreNames() (names []string) {
+	for _, l := range oltp.Presets() {
+		names = append(names, parameter.Base(l.Name()))
+	}
+	return names
+}
+
+// NeedsPlainCalls reports whether the gate cannot run e on a variant with only sessions.
+func (e Entry) NeedsPlainCalls() bool {
+	return e.Kind != result.KindSessions && e.Kind != result.KindHorizon && e.Kind != result.KindStore
+}
+
+// ThroughSessions reports whether e is a microbenchmark of run that also runs on a variant with only sessions.
+func (e Entry) ThroughSessions() bool {
+	return (e.Kind == result.KindSessions || e.Kind == result.KindHorizon) && e.Refusal(Run) == ""
+}
