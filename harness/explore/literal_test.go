@@ -11,7 +11,9 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"
+	"xidlab/internal/test/mutationtest"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 )
@@ -23,6 +25,9 @@ var literalPrograms = flag.Int("literal", testsize.Pick(80, 250), "random progra
 // kinds of violations as one that runs every schedule and takes the calls where
 // they are: on the variants, which have none, and on mutants.
 func TestLiteralOrders(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	type subject struct {
 		name string
 		open func() core.Manager
@@ -34,7 +39,7 @@ func TestLiteralOrders(t *testing.T) {
 		subjects = append(subjects, subject{v.Name, v.Small, sound})
 	}
 	whole := len(subjects)
-	for _, m := range variants.Mutants() {
+	for _, m := range mutant.All {
 		subjects = append(subjects, subject{m.Name, m.New, m.Switch})
 	}
 	compared, wrong := 0, 0

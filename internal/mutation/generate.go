@@ -15,10 +15,9 @@ import (
 	"strings"
 )
 
-// A Package is the source of a package without tests and comments.
-type Package struct {
-	Files []string // absolute paths
-
+// A pkg is the source of a package without tests and comments.
+type pkg struct {
+	files   []string // absolute paths
 	name    string
 	imports map[string]bool // import specs
 	decls   []declaration
@@ -29,8 +28,8 @@ type declaration struct {
 	lines []string
 }
 
-// Load reads the package in dir as it is built with the given tags.
-func Load(dir string, tags ...string) (*Package, error) {
+// load reads the package in dir as it is built with the given tags.
+func load(dir string, tags ...string) (*pkg, error) {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
@@ -41,7 +40,7 @@ func Load(dir string, tags ...string) (*Package, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Package{name: listed.Name, imports: map[string]bool{}}
+	p := &pkg{name: listed.Name, imports: map[string]bool{}}
 	for _, name := range listed.GoFiles {
 		if err := p.read(filepath.Join(dir, name)); err != nil {
 			return nil, err
@@ -50,13 +49,13 @@ func Load(dir string, tags ...string) (*Package, error) {
 	return p, nil
 }
 
-func (p *Package) read(name string) error {
+func (p *pkg) read(name string) error {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, nil, parser.SkipObjectResolution|parser.ParseComments)
 	if err != nil {
 		return err
 	}
-	p.Files = append(p.Files, name)
+	p.files = append(p.files, name)
 	for _, spec := range file.Imports {
 		text := spec.Path.Value
 		if spec.Name != nil {
@@ -103,9 +102,9 @@ func nameOf(d ast.Decl) string {
 	return ""
 }
 
-// Generate returns p as one file in which each edited statement has a version for
+// generate returns p as one file in which each edited statement has a version for
 // each of its mutants. The error names every mutant that does not apply.
-func Generate(p *Package, mutants []Mutant) ([]byte, error) {
+func generate(p *pkg, mutants []Mutant) ([]byte, error) {
 	versions := make([][]version, len(p.decls))
 	var errs []error
 	for i, m := range mutants {
@@ -137,7 +136,7 @@ func Generate(p *Package, mutants []Mutant) ([]byte, error) {
 }
 
 // edit returns the declarations that m changes, by index.
-func (p *Package) edit(m Mutant) (map[int][]string, error) {
+func (p *pkg) edit(m Mutant) (map[int][]string, error) {
 	if len(m.hunks) == 0 {
 		return nil, fmt.Errorf("%s changes nothing: add a hunk", m.Name)
 	}

@@ -14,15 +14,14 @@
 // function, method or package variable. As in a diff, a line is kept (space),
 // removed (-) or added (+). The kept and removed lines must match exactly one place
 // in that declaration; indentation, blank lines and the source's comments are ignored.
-// "@ clock/Clock.Now" names a declaration in an internal package: see [Split].
+// "@ clock/Clock.Now" names a declaration in an internal package.
 //
-// [Generate] combines a package and its mutants into one file in which package fault
-// selects a mutant at run time, so that one build serves all of them.
+// An [Overlay] replaces a package with one file in which package fault selects a mutant at run
+// time, so that one build serves all of them and nothing is written to the source tree.
 package mutation
 
 import (
 	"fmt"
-	"hash/fnv"
 	"io/fs"
 	"slices"
 	"strings"
@@ -107,14 +106,14 @@ func (m *Mutant) parseLine(where, line string) bool {
 	return true
 }
 
-// Split distributes the hunks of mutants over a package and its internal packages. A hunk in
+// split distributes the hunks of mutants over a package and its internal packages. A hunk in
 // "p/name" goes to the key p if that is one of internal, and every other hunk to the key "".
-func Split(mutants []Mutant, internal []string) map[string][]Mutant {
-	split := map[string][]Mutant{}
+func split(mutants []Mutant, internal []string) map[string][]Mutant {
+	parts := map[string][]Mutant{}
 	for _, m := range mutants {
 		hunks := map[string][]hunk{}
 		if len(m.hunks) == 0 {
-			hunks[""] = nil // for Generate to report
+			hunks[""] = nil // for generate to report
 		}
 		for _, h := range m.hunks {
 			p, decl, _ := strings.Cut(h.decl, "/")
@@ -126,22 +125,10 @@ func Split(mutants []Mutant, internal []string) map[string][]Mutant {
 		}
 		for p := range hunks {
 			m.hunks = hunks[p]
-			split[p] = append(split[p], m)
+			parts[p] = append(parts[p], m)
 		}
 	}
-	return split
-}
-
-// Fingerprint identifies the names and edits of mutants, so that generated code can record
-// what it was made from.
-func Fingerprint(mutants []Mutant) uint64 {
-	sum := fnv.New64a()
-	for _, m := range mutants {
-		for _, h := range m.hunks {
-			fmt.Fprintf(sum, "%q %q %q %q", m.Name, h.decl, h.old, h.new)
-		}
-	}
-	return sum.Sum64()
+	return parts
 }
 
 // normalize removes indentation and alignment.

@@ -25,13 +25,13 @@ func (c *counter[T]) Add() {
 }
 `
 
-// generate returns the sample with the edits, on one line, or the error.
-func generate(t *testing.T, edits string) (string, error) {
+// mutated returns the sample with the edits, on one line, or the error.
+func mutated(t *testing.T, edits string) (string, error) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "p.go"), []byte(sample), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	p, err := Load(dir)
+	p, err := load(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +39,7 @@ func generate(t *testing.T, edits string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text, err := Generate(p, mutants)
+	text, err := generate(p, mutants)
 	return normalize(string(text)), err
 }
 
@@ -49,7 +49,7 @@ func TestGenerate(t *testing.T) {
 		"\ufeffmutant m\r\n@ counter.Add\r\n- c.n++\r\n  c.m++\r\n": `if fault.On == "m" { } else { c.n++ } c.m++ c.n++`,
 		"mutant m\n@ limit\n- var limit = 3\n+ var limit = 4":       `var limit = fault.If("m", 4, 3)`,
 	} {
-		if got, err := generate(t, edits); err != nil || !strings.Contains(got, want) {
+		if got, err := mutated(t, edits); err != nil || !strings.Contains(got, want) {
 			t.Errorf("%q: got %s (%v), want %s", edits, got, err, want)
 		}
 	}
@@ -69,7 +69,7 @@ func TestBadEdits(t *testing.T) {
 		"mutant m\n@ one\n- return 1\n+ if {": "correct the syntax",
 		"mutant m\n@ one\n- func one() int {\n+ func one() uint {": "changes the signature",
 	} {
-		if _, err := generate(t, edits); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := mutated(t, edits); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", edits, err, want)
 		}
 	}
@@ -80,10 +80,10 @@ func TestSplit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	split := Split(mutants, []string{"sub"})
+	parts := split(mutants, []string{"sub"})
 	for p, want := range map[string]string{"": "both one empty typo sbu/three", "sub": "both T.two"} {
 		var got []string
-		for _, m := range split[p] {
+		for _, m := range parts[p] {
 			got = append(got, m.Name)
 			for _, h := range m.hunks {
 				got = append(got, h.decl)

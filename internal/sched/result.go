@@ -163,6 +163,9 @@ func (o *object) name() string { return fmt.Sprintf("%s #%d", o.what, o.id) }
 // atomicCall matches a call such as AddUint64(&m.next, and captures Add and m.next.
 var atomicCall = regexp.MustCompile(`(\w+)(?:(?:Int|Uint)(?:32|64|ptr)|Pointer)\(&([\w.\[\]]+)[,)]`)
 
+// Sources holds the text of the files that were compiled from an overlay, and so are on no disk.
+var Sources map[string]string
+
 // variable returns what the program calls the object of an access, such as
 // "m.next", from the line of its source; "" if that cannot be told.
 func (d *detail) variable() string {
@@ -170,11 +173,15 @@ func (d *detail) variable() string {
 	if !ok || d.file == "" {
 		return ""
 	}
-	source, err := os.ReadFile(d.file)
-	if err != nil {
-		return "" // the program was built elsewhere
+	source, known := Sources[d.file]
+	if !known {
+		text, err := os.ReadFile(d.file)
+		if err != nil {
+			return "" // the program was built elsewhere
+		}
+		source = string(text)
 	}
-	lines := strings.Split(string(source), "\n")
+	lines := strings.Split(source, "\n")
 	if d.line < 1 || d.line > len(lines) {
 		return ""
 	}

@@ -22,8 +22,9 @@ import (
 	"xidlab/harness/check/internal/linear"
 	"xidlab/harness/explore/search"
 	"xidlab/internal/exit"
+	"xidlab/internal/mutation/mutant"
+	"xidlab/internal/test/mutationtest"
 	"xidlab/internal/test/testsize"
-	"xidlab/variants"
 )
 
 var long = flag.Bool("long", false, "run xbench check on all mutants that it is to kill, ten times each: half an hour")
@@ -44,9 +45,12 @@ var killers = map[string]string{
 // runs of ten, and names the right operations. The short form of this test tries
 // some mutants, until each is found.
 func TestStressKills(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	var names []string
-	for _, m := range variants.Mutants() {
-		if m.Claims.Has(variants.Stress) {
+	for _, m := range mutant.All {
+		if m.Claims.Has(mutant.Stress) {
 			names = append(names, m.Name)
 		}
 	}
@@ -156,6 +160,9 @@ func proves(t *testing.T, mutant, dir string) {
 
 // TestCheckUnknownMutant: its name is corrected.
 func TestCheckUnknownMutant(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	refuses(t, exit.Usage, `did you mean "epoch/finish-overwrites"`, "check", "-mutant", "epoch/finish-overwrite")
 	refuses(t, exit.Usage, "cannot be combined", "check", "-mutant", "OffByOne", "-variant", "epoch")
 }

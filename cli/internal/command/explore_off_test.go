@@ -10,7 +10,5 @@ import (
 
 // TestNeedsSim: a program with its own main says how to get its sim build.
 func TestNeedsSim(t *testing.T) {
-	for _, name := range []string{"explore", "mutants"} {
-		refuses(t, exit.Usage, "go run -tags sim xidlab/cli/internal/command "+name, name)
-	}
+	refuses(t, exit.Usage, "go run -tags sim xidlab/cli/internal/command explore", "explore")
 }

@@ -14,7 +14,8 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/exit"
-	"xidlab/variants"
+	"xidlab/internal/mutation/mutant"
+	"xidlab/internal/test/mutationtest"
 )
 
 func TestSaveExplore(t *testing.T) {
@@ -53,6 +54,9 @@ func TestSaveBounded(t *testing.T) {
 // TestMistakes: each of the five is found, with nothing to spare, and saved as a table
 // with a column for each of two threads.
 func TestMistakes(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	dir := t.TempDir()
 	text, _ := succeed(t, "explore", "-mistakes", "-budget", searches, "-save", dir)
 	f := savedFile(t, dir)
@@ -91,6 +95,9 @@ func TestMistakes(t *testing.T) {
 }
 
 func TestSaveMutants(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	dir := t.TempDir()
 	text, _ := succeed(t, "mutants", "-mutant", "OwnCeiling,epoch/collect-waits", "-budget", searches, "-save", dir)
 	f := savedFile(t, dir)
@@ -112,6 +119,9 @@ func TestSaveMutants(t *testing.T) {
 
 // TestSaveInterruptedSearch: what was not searched is in the file, and said to be.
 func TestSaveInterruptedSearch(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	for _, args := range []string{"explore -budget 1000h -processes 1 -progress=false", "mutants -budget 1000h -processes 1", "explore -mistakes -budget 1h"} {
 		dir := t.TempDir()
 		ctx, cancel := context.WithCancel(context.Background())
@@ -132,7 +142,7 @@ func TestSaveInterruptedSearch(t *testing.T) {
 		if f.Explore != nil && f.Explore.Searches[len(f.Explore.Searches)-1].State != evidence.NotSearched {
 			t.Errorf("%s: the last search is %+v", args, f.Explore.Searches[len(f.Explore.Searches)-1])
 		}
-		if f.Mutants != nil && len(f.Mutants.Mutants) != len(variants.Mutants()) {
+		if f.Mutants != nil && len(f.Mutants.Mutants) != len(mutant.All) {
 			t.Errorf("%d mutants", len(f.Mutants.Mutants))
 		}
 	}

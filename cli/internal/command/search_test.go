@@ -11,6 +11,8 @@ import (
 
 	"xidlab/harness/explore/search"
 	"xidlab/internal/exit"
+	"xidlab/internal/mutation/mutant"
+	"xidlab/internal/test/mutationtest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"
@@ -54,6 +56,9 @@ func TestExploreStarvation(t *testing.T) {
 // TestViolation: a mutant is found, shown and written; the file shows it again,
 // and says so when nothing is wrong any more.
 func TestViolation(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	dir := t.TempDir()
 	code, text, log := command(t, "explore", "-o", dir, "-mutant", "epoch/retry-keeps-number", "-program", "x=Begin; Commit(x) || s=Snapshot Includes(s, x)", "-processes", "2", "-progress=false", "-budget", searches)
 	if code != exit.Failed || !strings.Contains(text, "FAIL") || !strings.Contains(text, "schedule") || !strings.Contains(log, "found a violation") {
@@ -80,6 +85,9 @@ func TestViolation(t *testing.T) {
 }
 
 func TestViolationsFolder(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	file := filepath.Join(t.TempDir(), "a-file")
 	testfile.Write(t, file, "")
 	code, text, log := command(t, "explore", "-o", file, "-mutant", "OffByOne", "-program", "snapshot", "-processes", "1", "-progress=false", "-budget", searches)
@@ -89,6 +97,9 @@ func TestViolationsFolder(t *testing.T) {
 }
 
 func TestMutants(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	code, text, log := command(t, "mutants", "-mutant", "OwnCeiling,sharded/stale-cut,epoch/collect-waits", "-budget", searches)
 	if code != exit.OK || !strings.Contains(text, "all 3 mutants were killed") || !strings.Contains(text, "promises, ") || !strings.Contains(text, "writers, ") || !strings.Contains(text, "Begin waits: ") {
 		t.Errorf("exit code %d\n%s\n%s", code, text, log)
@@ -100,6 +111,9 @@ func TestMutants(t *testing.T) {
 
 // TestDocs: docs/listings has a row for each program and each mutant.
 func TestDocs(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	programs := testfile.Read(t, "../../../docs/listings/programs.md")
 	for _, p := range search.Programs() {
 		if !strings.Contains(programs, " "+p.Name+" ") {
@@ -107,7 +121,7 @@ func TestDocs(t *testing.T) {
 		}
 	}
 	mutants := testfile.Read(t, "../../../docs/listings/mutants.md")
-	for _, m := range variants.Mutants() {
+	for _, m := range mutant.All {
 		if !strings.Contains(mutants, "\n"+m.Name+" ") {
 			t.Errorf("no mutant %s: go run ./paper -measure -anew -only mutants && go run ./paper", m.Name)
 		}
@@ -115,6 +129,9 @@ func TestDocs(t *testing.T) {
 }
 
 func TestSearchUsage(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	garbage := filepath.Join(t.TempDir(), "garbage.json")
 	testfile.Write(t, garbage, "{")
 	for _, c := range []struct {
@@ -148,6 +165,9 @@ func TestSearchUsage(t *testing.T) {
 }
 
 func TestNoTimeIsNoVerdict(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	for _, args := range []string{"explore -budget 1ns", "explore -budget 1ns -program none", "explore -budget 1ns -mistakes"} {
 		if code, out, log := command(t, strings.Fields(args)...); code != exit.Usage || !strings.Contains(out, "NO VERDICT: ") || !strings.Contains(log, "raise -budget") {
 			t.Errorf("%s: exit code %d\n%s%s", args, code, out, log)

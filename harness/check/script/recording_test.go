@@ -10,6 +10,7 @@ import (
 	"xidlab/harness/check/internal/history"
 	"xidlab/internal/onerow"
 	"xidlab/internal/test/enginetest"
+	"xidlab/internal/test/spectest"
 	"xidlab/variants/rwmutex"
 )
 
@@ -75,7 +76,7 @@ func TestEveryLateAnswerCounts(t *testing.T) {
 	const snapshots = 9
 	for liar := 1; liar <= snapshots; liar++ {
 		for xid := core.None; xid <= 3; xid++ {
-			m := &lying{Manager: spectest.NewLocked(), snapshot: liar, xid: xid}
+			m := &lying{Manager: spectest.New(), snapshot: liar, xid: xid}
 			r := Record(m, 1, 0, 0)
 			reads := func(w *Worker) {
 				for range 3 {

@@ -1,3 +1,3 @@
 // Package search plans explorer and mutant runs, executes them in worker
-// processes, and writes and replays violation files. It needs the sim build tag.
+// processes, and writes and replays violation files. All but FindMutant needs the sim build tag.
 package search

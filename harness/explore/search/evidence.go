@@ -8,8 +8,8 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/explore"
+	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"
-	"xidlab/variants"
 )
 
 // Evidence summarises the searches. command runs xbench explore on these variants.
@@ -85,7 +85,7 @@ func interleaving(j *Job, o *Outcome, command string) *evidence.Interleaving {
 	if v.Program.Asked {
 		x.Replay += " -asked"
 	}
-	for _, m := range variants.Mutants() {
+	for _, m := range mutant.All {
 		if m.Name == j.Mutant {
 			x.Mistake = m.Mistake
 		}

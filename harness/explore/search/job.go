@@ -156,15 +156,3 @@ func outcomeOf(err error) Outcome {
 	}
 	return Outcome{Error: err.Error()}
 }
-
-// FindMutant returns the named mutant, or an error that suggests a similar name.
-func FindMutant(name string) (*variants.Mutant, error) {
-	var known []string
-	for _, m := range variants.Mutants() {
-		if m.Name == name {
-			return &m, variants.CheckMutants()
-		}
-		known = append(known, m.Name)
-	}
-	return nil, format.CheckName("mutant", name, known)
-}

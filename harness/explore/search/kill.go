@@ -14,6 +14,7 @@ import (
 	"xidlab/harness/check"
 	"xidlab/harness/explore"
 	"xidlab/harness/explore/internal/progen"
+	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -48,12 +49,12 @@ func anyProgram(ctx context.Context, name string) (o Outcome) {
 	if err != nil {
 		return Outcome{Error: err.Error()}
 	}
-	if name := m.Killer(variants.Explore); progen.Find(name) != nil {
+	if name := m.Killer(mutant.Explore); progen.Find(name) != nil {
 		return searchEach(ctx, m.New, explore.Program{Name: name}, onePreemption)
 	}
-	for p, most := range attempts(explore.Programs, m.Killer(variants.Explore|variants.Race), 300, 10_000, 100_000, 0) {
+	for p, most := range attempts(explore.Programs, m.Killer(mutant.Explore|mutant.Race), 300, 10_000, 100_000, 0) {
 		cfg := sched.Config{MaxExecutions: most}
-		if p.Large && p.Name == m.Killer(variants.Explore) {
+		if p.Large && p.Name == m.Killer(mutant.Explore) {
 			cfg.Strategy, cfg.Bound = sched.DFS, killerPreemptions
 		}
 		r, err := explore.Search(ctx, m.New, p, cfg)
@@ -79,13 +80,13 @@ func anyBlocks(ctx context.Context, name string) (o Outcome) {
 	if err != nil {
 		return Outcome{Error: err.Error()}
 	}
-	if m.Claims.Has(variants.Stall) {
-		if o := anyStalls(ctx, m); !o.killed() || m.Claims&(variants.Starvation|variants.Progress) == 0 {
+	if m.Claims.Has(mutant.Stall) {
+		if o := anyStalls(ctx, m); !o.killed() || m.Claims&(mutant.Starvation|mutant.Progress) == 0 {
 			return o
 		}
 	}
-	if m.Claims.Has(variants.Starvation) {
-		if o := anyStarves(ctx, m); !o.killed() || !m.Claims.Has(variants.Progress) {
+	if m.Claims.Has(mutant.Starvation) {
+		if o := anyStarves(ctx, m); !o.killed() || !m.Claims.Has(mutant.Progress) {
 			return o
 		}
 	}
@@ -99,7 +100,7 @@ func anyBlocks(ctx context.Context, name string) (o Outcome) {
 		}
 		return list, err
 	}
-	for p, most := range attempts(slices.Concat(explore.Crossings(), explore.Programs), m.Killer(variants.Progress), 100, explore.ProgressExecutions) {
+	for p, most := range attempts(slices.Concat(explore.Crossings(), explore.Programs), m.Killer(mutant.Progress), 100, explore.ProgressExecutions) {
 		off := m.Switch()
 		wrong, wrongErr := blocked(p, most)
 		off()
@@ -110,7 +111,7 @@ func anyBlocks(ctx context.Context, name string) (o Outcome) {
 		if ctx.Err() != nil {
 			break // right may be incomplete
 		}
-		if err == nil && errors.Is(wrongErr, explore.ErrNoVerdict) && p.Name == m.Killer(variants.Progress) {
+		if err == nil && errors.Is(wrongErr, explore.ErrNoVerdict) && p.Name == m.Killer(mutant.Progress) {
 			o.Blocked = "an execution does not terminate: " + p.Name
 			return o
 		}

@@ -10,12 +10,12 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/explore"
-	"xidlab/variants"
+	"xidlab/internal/mutation/mutant"
 )
 
 // A MutantRun runs the test layers on mutants.
 type MutantRun struct {
-	Mutants   []variants.Mutant
+	Mutants   []mutant.Mutant
 	Full      bool // run every layer, not only those that claim a mutant
 	Processes int
 	Budget    time.Duration
@@ -60,16 +60,16 @@ func (r *MutantRun) Run(ctx context.Context) (matrix *evidence.Mutants, survivor
 }
 
 // claims reports whether a layer claims to kill m.
-func claims(m *variants.Mutant, layer string) bool {
+func claims(m *mutant.Mutant, layer string) bool {
 	switch layer {
 	case layerKit:
-		return m.Claims.Has(variants.Kit)
+		return m.Claims.Has(mutant.Kit)
 	case layerProgress:
-		return m.Claims.Has(variants.Progress) || m.Claims.Has(variants.Starvation) || m.Claims.Has(variants.Stall)
+		return m.Claims.Has(mutant.Progress) || m.Claims.Has(mutant.Starvation) || m.Claims.Has(mutant.Stall)
 	case layerStress:
-		return m.Claims.Has(variants.Stress)
+		return m.Claims.Has(mutant.Stress)
 	}
-	return m.Claims.Has(variants.Explore) || m.Claims.Has(variants.Race)
+	return m.Claims.Has(mutant.Explore) || m.Claims.Has(mutant.Race)
 }
 
 // killed reports whether the layer has noticed: that it hangs the process, or

@@ -18,6 +18,7 @@ import (
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -126,7 +127,7 @@ func (s *saved) searchAgain(ctx context.Context, open opener, replayed *explore.
 	}
 	complete, outdated := r.Stats.Complete, "schedule"
 	if m, unknown := FindMutant(s.Mutant); unknown == nil && r.Violation == nil {
-		if killer, unknown := explore.Find(m.Killer(variants.Explore | variants.Race)); unknown == nil {
+		if killer, unknown := explore.Find(m.Killer(mutant.Explore | mutant.Race)); unknown == nil {
 			outdated = "program"
 			r, err = explore.Run(ctx, open, killer, cfg)
 		}

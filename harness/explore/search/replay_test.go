@@ -10,6 +10,7 @@ import (
 
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
+	"xidlab/internal/test/mutationtest"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
@@ -18,6 +19,9 @@ import (
 const released = "testdata/8fed4c3/"
 
 func TestReleasedReplays(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	for _, c := range []struct{ file, mutant, program, outdated string }{
 		{"rwmutex-group-one-by-one-group.json", "rwmutex/group-one-by-one", "group", ""},
 		{"epoch-retry-keeps-number-snapshot.json", "epoch/retry-keeps-number", "snapshot", "the stored schedule no longer reproduces it"},
@@ -36,6 +40,9 @@ func TestReleasedReplays(t *testing.T) {
 
 // The same command wrote these files at later releases. The violation must be found even if its schedule is outdated.
 func TestReplaysOfLaterReleases(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	breach := sched.Breached.String()
 	for _, c := range []struct{ release, mutant, program, failure string }{
 		{"59fa929", "rwmutex/group-one-by-one", "group", explore.NotLinearizable},

@@ -7,14 +7,14 @@ import (
 	"fmt"
 
 	"xidlab/harness/explore/internal/stall"
-	"xidlab/variants"
+	"xidlab/internal/mutation/mutant"
 )
 
 // anyStalls looks for an operation that fails the stall check with the mutant's fault and
 // passes without it. If the mutant names an operation, only that one counts.
-func anyStalls(ctx context.Context, m *variants.Mutant) (o Outcome) {
+func anyStalls(ctx context.Context, m *mutant.Mutant) (o Outcome) {
 	ops := stall.Operations(m.New())
-	if op := m.Killer(variants.Stall); op != "" {
+	if op := m.Killer(mutant.Stall); op != "" {
 		ops = []string{op}
 	}
 	for _, op := range ops {

@@ -13,6 +13,7 @@ import (
 	"xidlab/core/coretest/starvation"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
+	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -93,9 +94,9 @@ func starvationUndecided(err error) bool {
 
 // anyStarves looks for an operation that starves with the mutant's fault and not without
 // it. If the mutant names an operation, only that one counts.
-func anyStarves(ctx context.Context, m *variants.Mutant) (o Outcome) {
+func anyStarves(ctx context.Context, m *mutant.Mutant) (o Outcome) {
 	ops := starvation.Operations(m.New())
-	if op := m.Killer(variants.Starvation); op != "" {
+	if op := m.Killer(mutant.Starvation); op != "" {
 		ops = []string{op}
 	}
 	for _, op := range ops {

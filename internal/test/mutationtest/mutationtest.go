@@ -4,16 +4,17 @@
 package mutationtest
 
 import (
-	"encoding/json"
+	"flag"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
+	"xidlab/internal/gotool"
 	"xidlab/internal/mutation"
 	"xidlab/internal/mutation/fault"
 )
@@ -21,17 +22,9 @@ import (
 // A Package is a package and its internal packages, with their mutants applied.
 type Package struct {
 	Mutants []mutation.Mutant
-	Parts   []Part
 
-	tags []string
-}
-
-// A Part is one of those packages.
-type Part struct {
-	Dir    string // "." or "internal/NAME"
-	Source []byte // from mutation.Generate
-
-	files []string
+	overlay mutation.Overlay
+	tags    []string
 }
 
 // Mutate applies the files that match the pattern edits to the package in dir, and to the
@@ -40,22 +33,9 @@ func Mutate(t *testing.T, dir, edits string, tags ...string) *Package {
 	t.Helper()
 	mutants, err := mutation.Read(os.DirFS(filepath.Dir(edits)), filepath.Base(edits))
 	must(t, err)
-	internal, err := fs.Glob(os.DirFS(filepath.Join(dir, "internal")), "*")
-	must(t, err)
-	split, mutated := mutation.Split(mutants, internal), &Package{Mutants: mutants, tags: tags}
-	for _, name := range append(internal, "") {
-		part := Part{Dir: "internal/" + name}
-		if name == "" {
-			part.Dir = "."
-		}
-		p, err := mutation.Load(filepath.Join(dir, part.Dir), tags...)
-		must(t, err)
-		part.Source, err = mutation.Generate(p, split[name])
-		must(t, err)
-		part.files = p.Files
-		mutated.Parts = append(mutated.Parts, part)
-	}
-	return mutated
+	p := &Package{Mutants: mutants, overlay: mutation.Overlay{}, tags: tags}
+	must(t, p.overlay.Add(dir, mutants, tags...))
+	return p
 }
 
 // A Binary is the path of a test executable that contains mutants.
@@ -64,26 +44,23 @@ type Binary string
 // Build compiles the tests of the package in dir against p.
 func (p *Package) Build(t *testing.T, dir string) Binary {
 	t.Helper()
-	tmp := t.TempDir()
-	overlay, binary := filepath.Join(tmp, "overlay.json"), filepath.Join(tmp, "test.exe")
-	replace := map[string]string{}
-	for i, part := range p.Parts {
-		source := filepath.Join(tmp, fmt.Sprintf("gen%d.go", i))
-		must(t, os.WriteFile(source, part.Source, 0o666))
-		for _, file := range part.files {
-			replace[file] = "" // deleted
-		}
-		replace[part.files[0]] = source
+	binary := filepath.Join(t.TempDir(), "test.exe")
+	must(t, p.build(dir, binary))
+	return Binary(binary)
+}
+
+func (p *Package) build(dir, binary string) error {
+	overlay, err := gotool.Overlay{Replace: map[string]string{}}.Write(binary+".overlay", p.overlay)
+	defer os.RemoveAll(binary + ".overlay")
+	if err != nil {
+		return err
 	}
-	text, err := json.Marshal(map[string]map[string]string{"Replace": replace})
-	must(t, err)
-	must(t, os.WriteFile(overlay, text, 0o666))
 	cmd := exec.Command("go", "test", "-c", "-vet=off", "-ldflags=-s", "-tags="+strings.Join(p.tags, ","),
 		"-overlay", overlay, "-o", binary, dir)
 	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("the mutants do not build: %v\n%s", err, out)
+		return fmt.Errorf("the mutants do not build: %w\n%s", err, out)
 	}
-	return Binary(binary)
+	return nil
 }
 
 var failure = regexp.MustCompile(`(?m)^(--- FAIL: \S+|panic: .*|fatal error: .*)`)
@@ -141,6 +118,47 @@ func Inside(t *testing.T, dir, edits string) bool {
 	}
 	return false
 }
+
+// WithMutants is [Inside] for the mutants of all variants, which mutant.All then lists. The tests of a package
+// share one build, and get the flags of this process that the package defines.
+func WithMutants(t *testing.T) bool {
+	t.Helper()
+	if _, inside := os.LookupEnv(fault.Env); inside {
+		return true
+	}
+	binary, err := withMutants()
+	must(t, err)
+	args := []string{"-test.run=^" + t.Name() + "$", "-test.v"}
+	flag.Visit(func(f *flag.Flag) {
+		if !strings.HasPrefix(f.Name, "test.") || f.Name == "test.short" || f.Name == "test.timeout" {
+			args = append(args, "-"+f.Name+"="+f.Value.String())
+		}
+	})
+	cmd := exec.Command(binary, args...)
+	cmd.Env = append(os.Environ(), fault.Env+"=")
+	out, err := cmd.CombinedOutput()
+	if t.Logf("in the build with mutants:\n%s", out); err != nil || !strings.Contains(string(out), "--- PASS: "+t.Name()+" ") {
+		t.Errorf("the test did not pass there: %v", err)
+	}
+	return false
+}
+
+// withMutants builds the tests of the current package beside this executable, where go test removes both.
+var withMutants = sync.OnceValues(func() (binary string, err error) {
+	root, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}", "xidlab").Output()
+	if err != nil {
+		return "", fmt.Errorf("find the sources of xidlab: %w", err)
+	}
+	p := &Package{tags: []string{"sim"}}
+	if p.overlay, err = mutation.Variants(strings.TrimSpace(string(root))); err != nil {
+		return "", err
+	}
+	if binary, err = os.Executable(); err != nil {
+		return "", err
+	}
+	binary += ".mutants.exe"
+	return binary, p.build(".", binary)
+})
 
 func must(t *testing.T, err error) {
 	t.Helper()

@@ -24,12 +24,12 @@ var matrix = flag.Bool("matrix", false, "run every check on every mutant, not on
 //
 //ci:skip sim -- The step mutants requires these kills.
 func TestKilled(t *testing.T) {
-	if len(All) != int(mistakes)-1 {
-		t.Errorf("%d mutants for %d mistakes", len(All), mistakes-1)
+	if len(small) != int(mistakes)-1 {
+		t.Errorf("%d mutants for %d mistakes", len(small), mistakes-1)
 	}
 	var table strings.Builder
 	fmt.Fprintf(&table, "%-24s %6s  %s\n", "mutant", "ops", "killed by")
-	for _, m := range All {
+	for _, m := range small {
 		mutant := m.Name
 		for f := range coretest.Check(m.New) {
 			if mutant == m.Name {

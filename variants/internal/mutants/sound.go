@@ -1,7 +1,6 @@
 // Package mutants holds snapshot managers that are wrong, each in one way that
-// is easy to get wrong: what tests the tests. [All] are one small manager, with
-// a hook at each line where a mistake is planted; [Faults] are the real variants,
-// with a fault switched on.
+// is easy to get wrong. They test the checks. Some are one small manager, with a hook at
+// each line where a mistake is planted. The others are the real variants, with an edit switched on.
 package mutants
 
 import (

@@ -13,6 +13,7 @@ import (
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/parameter"
 )
 
@@ -23,17 +24,23 @@ type Needs struct {
 	Replay  string // a further variant, whose parameters the executable needs; or ""
 	Save    string // the results folder in which to record a crash, or ""
 	Sim     bool   // the model checker's build
+	Mutants bool   // the model checker's build with the mutants; it has no designs of the user
 	Verdict bool   // the command ends in a verdict, which a child that crashes cannot print
 }
 
 // Lacks reports whether another executable has to run the command.
 func (inv *Invocation) Lacks(n Needs) bool {
+	if n.Mutants {
+		return !IsChild() && len(mutant.All) == 0
+	}
 	return !IsChild() && (len(n.With) > 0 || n.Sim && !simBuild && inv.Stock)
 }
 
 // Rebuild builds the xbench that n describes, and runs the command line with it.
 func (inv *Invocation) Rebuild(ctx context.Context, n Needs) error {
-	if !inv.Stock {
+	if n.Mutants {
+		n.With, n.Variant, n.Sim = nil, "", true
+	} else if !inv.Stock {
 		return exit.UsageError(errors.New("-with would drop this program's own variants: add the manager to its call of cli.Main, or use xbench itself"))
 	}
 	show := render.NewProgress(inv.Log)
@@ -67,9 +74,12 @@ func (inv *Invocation) Rebuild(ctx context.Context, n Needs) error {
 	}
 	var exe string
 	var refused []build.Refusal
-	if n.Sim && len(explored) > 0 {
+	switch {
+	case n.Mutants:
+		exe, err = m.Mutants(ctx)
+	case n.Sim && len(explored) > 0:
 		exe, refused, err = m.ModelChecker(ctx, explored)
-	} else {
+	default:
 		exe, err = m.Program(ctx, designs)
 	}
 	if err != nil {

@@ -121,7 +121,7 @@ EXIT CODES
 			if err := base.CheckSave(fs, "list"); err != nil {
 				return err
 			}
-			if n := (base.Needs{With: f.with, Variant: f.variant, Sim: f.mutant != "", Save: f.save, Verdict: true}); inv.Lacks(n) {
+			if n := (base.Needs{With: f.with, Variant: f.variant, Mutants: f.mutant != "", Save: f.save, Verdict: true}); inv.Lacks(n) {
 				return inv.Rebuild(ctx, n)
 			}
 			if f.isolation {

@@ -100,8 +100,9 @@ EXIT CODES
 			if other := flagset.FirstChanged(fs, "mutant", "mistakes"); len(f.with) > 0 && other != "" {
 				return exit.UsageError(fmt.Errorf("-%s runs built-in mutants: leave out -with", other))
 			}
-			if n := (base.Needs{With: f.with, Variant: f.variant, Sim: true, Verdict: true}); inv.Lacks(n) {
-				n.Replay = replayedVariant(f.replay)
+			saved := replayed(f.replay)
+			n := base.Needs{With: f.with, Variant: f.variant, Replay: saved.Variant, Sim: true, Verdict: true}
+			if n.Mutants = f.mutant != "" || f.mistakes || saved.Mutant != ""; inv.Lacks(n) {
 				return inv.Rebuild(ctx, n)
 			}
 			return explorePrograms(ctx, inv, f)
@@ -109,14 +110,13 @@ EXIT CODES
 	}
 }
 
-// replayedVariant returns the variant of a saved violation, or "". The replay itself reports any error.
-func replayedVariant(file string) string {
-	var saved struct{ Variant string }
+// replayed returns the subject of a saved violation, if it can be read. The replay itself reports any error.
+func replayed(file string) (saved struct{ Variant, Mutant string }) {
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
 		text, _ := textfile.ReadFile(file, limit.SmallBytes)
 		_ = json.Unmarshal(text, &saved)
 	}
-	return saved.Variant
+	return saved
 }
 
 // mutantsFlags are the flags of xbench mutants, as typed.
@@ -140,7 +140,7 @@ func MutantsCommand(inv *base.Invocation) *ffcli.Command {
 	return &ffcli.Command{
 		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Inject bugs into the variants and show which tests detect them.",
 		LongHelp: `Each mutant is a manager with one deliberate bug, and names the test layers that
-must kill it.
+must kill it. xbench first compiles itself with the mutants, so it needs the go command.
 
 EXAMPLES
   xbench mutants                                        only the required layers
@@ -152,7 +152,7 @@ EXAMPLES
 EXIT CODES
   0    every mutant was killed
   1    a mutant survived a layer that must kill it
-  2    invalid arguments, or generated mutants that are out of date
+  2    invalid arguments, or a mutant that no longer matches the code
   4    the go command is missing, or a file could not be written
   130  interrupted`,
 		FlagSet: fs,
@@ -160,7 +160,7 @@ EXIT CODES
 			if err := base.CheckSave(fs, "list"); err != nil {
 				return err
 			}
-			if n := (base.Needs{Sim: true}); inv.Lacks(n) {
+			if n := (base.Needs{Mutants: true}); inv.Lacks(n) {
 				return inv.Rebuild(ctx, n)
 			}
 			return killMutants(ctx, inv, f)

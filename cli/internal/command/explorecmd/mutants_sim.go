@@ -16,16 +16,16 @@ import (
 	"xidlab/harness/explore/search"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
-	"xidlab/variants"
+	"xidlab/internal/mutation/mutant"
 )
 
 // killMutants runs the layers on the mutants, and reports.
 func killMutants(ctx context.Context, inv *base.Invocation, f *mutantsFlags) error {
-	if err := variants.CheckMutants(); err != nil {
-		return exit.UsageError(err)
+	if len(mutant.All) == 0 { // only the child of another version of xbench gets here
+		return exit.UsageError(errors.New("this build has no mutants: run the xbench of this module, as in go tool xbench mutants"))
 	}
-	var chosen []variants.Mutant
-	for _, m := range variants.Mutants() {
+	var chosen []mutant.Mutant
+	for _, m := range mutant.All {
 		if f.mutant == "" || slices.ContainsFunc(flagset.Split(f.mutant), func(s string) bool { return strings.Contains(m.Name, s) }) {
 			chosen = append(chosen, m)
 		}

@@ -1,12 +1,6 @@
-package mutants
+package mutant
 
-import (
-	"fmt"
-	"slices"
-	"strings"
-
-	"xidlab/internal/mutation"
-)
+import "strings"
 
 // Layers is a set of layers of the tests.
 type Layers uint8
@@ -55,22 +49,4 @@ func (l Layers) String() string {
 		}
 	}
 	return strings.Join(names, ", ")
-}
-
-// parseKillers reads the killers of m: each is LAYER or LAYER=PROGRAM.
-func parseKillers(m mutation.Mutant) (claims Layers, programs map[Layers]string, err error) {
-	programs = map[Layers]string{}
-	for _, killer := range m.Killers {
-		layer, program, _ := strings.Cut(killer, "=")
-		i := slices.Index(layerNames, layer)
-		if i < 0 {
-			return 0, nil, fmt.Errorf("%s: unknown killer %q: use %s", m.Name, layer, strings.Join(layerNames, "; "))
-		}
-		claims |= 1 << i
-		programs[1<<i] = program
-	}
-	if claims == 0 {
-		return 0, nil, fmt.Errorf(`%s has no killer: add a line such as "killers explore"`, m.Name)
-	}
-	return claims, programs, nil
 }
