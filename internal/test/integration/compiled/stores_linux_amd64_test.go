@@ -32,7 +32,7 @@ type caller struct {
 	stores      []int // the lines of the calls
 }
 
-// callersInSource reads every Go file of the product. The generated mutants are not part of it.
+// callersInSource reads every Go file of the product.
 func callersInSource(t *testing.T) (all []caller) {
 	_, self, _, _ := runtime.Caller(0)
 	root := filepath.Join(self, "../../../../..")
@@ -46,7 +46,7 @@ func callersInSource(t *testing.T) (all []caller) {
 		}
 		files := token.NewFileSet()
 		f, err := parser.ParseFile(files, path, source, parser.ParseComments)
-		if err == nil && !ast.IsGenerated(f) {
+		if err == nil {
 			all = append(all, callersIn(files, f)...)
 		}
 		return err
