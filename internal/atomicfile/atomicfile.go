@@ -15,18 +15,14 @@ import (
 // folder. After an error the file is unchanged. Windows cannot replace an open file, so there Write
 // waits up to two seconds for a reader to close it.
 func Write(path string, data []byte) error {
-	return WriteFunc(path, func(w io.Writer) error {
+	return WritePerm(path, 0o644, func(w io.Writer) error {
 		_, err := w.Write(data)
 		return err
 	})
 }
 
-// WriteFunc is [Write] for content that is too large to be held in memory. w is not buffered.
-func WriteFunc(path string, write func(w io.Writer) error) error {
-	return WritePerm(path, 0o644, write)
-}
-
-// WritePerm is [WriteFunc] for a file with the permissions perm. Only its owner can read the temporary file.
+// WritePerm is [Write] for a file with the permissions perm, whose content may be too large to be held in memory.
+// w is not buffered. Only its owner can read the temporary file.
 func WritePerm(path string, perm fs.FileMode, write func(w io.Writer) error) (err error) {
 	defer func() {
 		if err != nil {
