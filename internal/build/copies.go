@@ -30,8 +30,9 @@ func (m *Module) leaveCache(ctx context.Context) error {
 	if err != nil || !strings.HasPrefix(core, cache+string(filepath.Separator)) {
 		return err
 	}
-	source, copied := filepath.Dir(core), filepath.Join(m.temp, "xidlab")
-	err = os.CopyFS(copied, os.DirFS(source))
+	source := filepath.Dir(core)
+	copied := m.copyOf(strings.TrimPrefix(source, cache))
+	err = copyOnce(copied, func(to string) error { return os.CopyFS(to, os.DirFS(source)) })
 	switch {
 	case err != nil:
 	case filepath.Dir(m.goMod) == source:
@@ -57,8 +58,9 @@ func (m *Module) copyLibraries(ctx context.Context, o *instrument.Overlay) error
 		if !cached {
 			continue
 		}
-		copied := filepath.Join(cmp.Or(m.cache, m.temp), "modules", strings.ReplaceAll(below, "@", "-"))
-		if err := cmp.Or(copyOnce(copied, library), m.replace(ctx, library.Path, copied)); err != nil {
+		copied := m.copyOf(below)
+		err := copyOnce(copied, func(to string) error { return copyModule(to, library) })
+		if err := cmp.Or(err, m.replace(ctx, library.Path, copied)); err != nil {
 			return fmt.Errorf("%w: copy %s out of the module cache: %w", ErrEnvironment, library.Path, err)
 		}
 		for _, name := range slices.Collect(maps.Keys(o.Files)) {
@@ -71,13 +73,25 @@ func (m *Module) copyLibraries(ctx context.Context, o *instrument.Overlay) error
 	return nil
 }
 
+// keepCopies makes the copies of modules outlive m, so that the go command compiles them only once.
+func (m *Module) keepCopies(ctx context.Context) {
+	if dir, err := m.run(ctx, "env", "GOCACHE"); err == nil {
+		m.cache = filepath.Join(dir, "xidlab")
+	}
+}
+
+// copyOf returns the folder for the copy of a module, given its path below the module cache.
+func (m *Module) copyOf(below string) string {
+	return filepath.Join(cmp.Or(m.cache, m.temp), "modules", strings.ReplaceAll(below, "@", "-"))
+}
+
 // copyOnce keeps an earlier copy. A copy gets its name only when it is whole, because other builds may share it.
-func copyOnce(to string, library *packages.Module) error {
+func copyOnce(to string, write func(folder string) error) error {
 	partial := to + "-" + rand.Text()
 	defer os.RemoveAll(partial)
 	if isDir(to) {
 		return nil
-	} else if err := copyModule(partial, library); err != nil {
+	} else if err := write(partial); err != nil {
 		return err
 	} else if err := os.Rename(partial, to); !isDir(to) {
 		return err

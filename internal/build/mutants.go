@@ -10,6 +10,7 @@ import (
 
 // Mutants builds an xbench that has the mutants of the built-in variants. Open the module with the tag sim.
 func (m *Module) Mutants(ctx context.Context) (exe string, err error) {
+	m.keepCopies(ctx)
 	if err := m.leaveCache(ctx); err != nil {
 		return "", err
 	}

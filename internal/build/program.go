@@ -60,9 +60,7 @@ func (m *Module) Tests(ctx context.Context) (exe string, unchecked []string, err
 	} else if r := o.Refused[instrument.Tests]; r != nil {
 		return "", nil, r
 	}
-	if dir, err := m.run(ctx, "env", "GOCACHE"); err == nil {
-		m.cache = filepath.Join(dir, "xidlab")
-	}
+	m.keepCopies(ctx)
 	exe, err = m.linkRewritten(ctx, instrument.Tests, o)
 	return exe, o.Unchecked[instrument.Tests], err
 }
