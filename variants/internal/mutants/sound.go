@@ -626,10 +626,20 @@ func (m *manager) required() core.Xid {
 
 // hiddenBy returns the smallest Xid that v hides and that has committed since.
 func (m *manager) hiddenBy(v *view) (core.Xid, bool) {
-	set := m.where(func(x core.Xid, t *tx) bool {
-		return (t.status == core.Committed || m.is(abortHoldsHorizon) && t.status == core.Aborted) &&
-			(x >= v.high || v.hidden.Has(x))
-	})
+	// listed is in ascending order, and v hides nothing below its first hidden xid and its bound.
+	from := v.high
+	if x, ok := first(v.hidden); ok {
+		from = min(from, x)
+	}
+	start, _ := m.find(from)
+	var set core.XidSet
+	for _, t := range m.listed[start:] {
+		if (t.status == core.Committed || m.is(abortHoldsHorizon) && t.status == core.Aborted) &&
+			(t.xid >= v.high || v.hidden.Has(t.xid)) {
+			set = append(set, t.xid)
+			break
+		}
+	}
 	for _, s := range m.observed {
 		if s.from >= v.high && !m.is(observedUnguarded) {
 			set = append(set, s.from)
@@ -644,10 +654,15 @@ type listedTx struct {
 	*tx
 }
 
+// find returns the place of x in m.listed.
+func (m *manager) find(x core.Xid) (i int, found bool) {
+	return slices.BinarySearchFunc(m.listed, x, func(l listedTx, x core.Xid) int { return cmp.Compare(l.xid, x) })
+}
+
 // add records t as the transaction x, and keeps m.listed in ascending order.
 func (m *manager) add(x core.Xid, t *tx) {
 	m.txs[x] = t
-	i, found := slices.BinarySearchFunc(m.listed, x, func(l listedTx, x core.Xid) int { return cmp.Compare(l.xid, x) })
+	i, found := m.find(x)
 	if found { // a mutant has handed out x twice
 		m.listed[i].tx = t
 		return
