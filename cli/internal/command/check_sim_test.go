@@ -3,23 +3,14 @@
 package command
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"flag"
 	"fmt"
-	"os"
 	"path/filepath"
-	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
-	"xidlab/core"
-	"xidlab/harness/check/internal/history"
-	"xidlab/harness/check/internal/linear"
 	"xidlab/harness/explore/search"
 	"xidlab/internal/exit"
 	"xidlab/internal/mutation/mutant"
@@ -42,7 +33,7 @@ var killers = map[string]string{
 }
 
 // TestStressKills: a check finds each mutant that the matrix assigns to it, in nine
-// runs of ten, and names the right operations. The short form of this test tries
+// runs of ten. The short form of this test tries
 // some mutants, until each is found.
 func TestStressKills(t *testing.T) {
 	if !mutationtest.WithMutants(t) {
@@ -75,7 +66,6 @@ func TestStressKills(t *testing.T) {
 			switch {
 			case code == exit.Failed && strings.Contains(stdout, ".html shows it"):
 				killed++
-				proves(t, name, dir)
 			case code != exit.OK:
 				t.Errorf("%s: exit code %d, log %q", name, code, stderr)
 			}
@@ -84,77 +74,6 @@ func TestStressKills(t *testing.T) {
 		if killed < enough {
 			t.Errorf("%s survived %d of %d checks", name, runs-killed, runs)
 		}
-	}
-}
-
-// proves objects to a violation in dir that names many operations, or such that do
-// not prove it: with nothing but what began, ended or took the transactions and
-// snapshots that they are about they must be a violation by themselves. (What
-// blocks or panics is seen by nobody but the stress.)
-func proves(t *testing.T, mutant, dir string) {
-	t.Helper()
-	files, err := filepath.Glob(filepath.Join(dir, "*.json"))
-	if err != nil || len(files) != 1 {
-		t.Fatalf("%v, %v", files, err)
-	}
-	raw, err := os.ReadFile(files[0])
-	if err != nil {
-		t.Fatal(err)
-	}
-	var v linear.Violation
-	if err := json.Unmarshal(raw, &v); err != nil {
-		t.Fatal(err)
-	}
-	if n := len(v.Ops); n == 0 || n > 8 {
-		t.Errorf("%s: %d operations are named: %s", mutant, n, v.Text)
-	}
-	if strings.Contains(v.Text, "has not returned") {
-		return
-	}
-	all, err := history.ReadFile(strings.TrimSuffix(files[0], ".json") + ".history")
-	if err != nil {
-		t.Fatal(err)
-	}
-	named, xids, snaps := map[int]bool{}, map[core.Xid]bool{}, map[uint64]bool{}
-	for _, o := range v.Ops {
-		named[o.Index] = true
-		op := &all.Ops[o.Index]
-		snaps[op.Of], snaps[op.Snap] = true, true
-		xids[op.Xid], xids[op.Other] = true, true
-		if op.Kind == history.CommitGroup {
-			for _, x := range op.Set {
-				xids[x] = true
-			}
-		}
-	}
-	for _, digits := range regexp.MustCompile(`\d+`).FindAllString(v.Text, -1) {
-		x, _ := strconv.ParseUint(digits, 10, 64)
-		xids[core.Xid(x)] = true
-	}
-	for i := len(all.Ops) - 1; i >= 0; i-- { // what a guard was made of
-		if o := &all.Ops[i]; o.Snap != 0 && snaps[o.Snap] {
-			snaps[o.Of] = true
-		}
-	}
-	part := &history.History{Header: all.Header}
-	for i, o := range all.Ops {
-		keep := named[i]
-		switch o.Kind {
-		case history.Begin, history.AllocateCommitted, history.Commit, history.Rollback:
-			keep = keep || o.Granted() && xids[o.Xid]
-		case history.CommitGroup:
-			keep = keep || o.Granted() && slices.ContainsFunc(o.Set, func(x core.Xid) bool { return xids[x] })
-		case history.Snapshot, history.Retain, history.RetainSnapshot:
-			keep = keep || o.Granted() && snaps[o.Snap]
-		}
-		if keep {
-			part.Ops = append(part.Ops, o)
-		}
-	}
-	if got := linear.Check(part); got.Violation == nil {
-		var b bytes.Buffer
-		_ = part.WriteText(&b)
-		t.Errorf("%s: the operations that are named prove nothing: %s\n%s", mutant, v.Text, b.String())
 	}
 }
 

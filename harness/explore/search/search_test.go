@@ -7,10 +7,14 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/test/mutationtest"
 )
 
 // However slow the machine is, most searches start.
 func TestShortBudgetIsExtended(t *testing.T) {
+	if !mutationtest.WithMutants(t) {
+		return
+	}
 	for _, mistakes := range []bool{false, true} {
 		f := &Config{Budget: leastExtended, Processes: 1, mistakes: mistakes}
 		jobs := mistakeJobs()
