@@ -56,10 +56,6 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 	if rec.Run().Unpinned && cfg.MayUnpin {
 		cfg.unpin()
 	}
-	if facts := rec.Run().About(); len(rec.Run().Rows) == 0 && !cfg.Store { // a resumed run may have older lags
-		facts.CountsLag = true
-		rec.Update(func(s *result.Stages) { s.Facts = &facts })
-	}
 	m := &measurement{cfg: &cfg, rec: rec, groups: plan(&cfg), limits: readMemoryLimits(), restoreGC: func() {}}
 	defer func() { m.restoreGC() }()
 	if m.limits.tight() {

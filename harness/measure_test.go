@@ -540,14 +540,3 @@ func TestATimedSampleForcesOneCollection(t *testing.T) {
 		}
 	}
 }
-
-func TestOnlyANewRunIsKnownToCountItsLag(t *testing.T) {
-	cfg := small(t, []Variant{good()}, "retain")
-	rec := newRecorder(t, t.TempDir(), cfg)
-	for _, isNew := range []bool{true, false} {
-		rec.Update(func(s *result.Stages) { s.Facts = nil })
-		if _, err := Measure(t.Context(), cfg, rec); err != nil || rec.Run().About().CountsLag != isNew {
-			t.Errorf("new: %v; %+v, %v", isNew, rec.Run().About(), err)
-		}
-	}
-}

@@ -32,8 +32,7 @@ type trialFunc func(ctx context.Context, c *cell, pinned bool) (rate float64, er
 
 // checkPinning adds a caveat if pinning distorts a variant. A gross distortion may change the headline mode.
 func (m *measurement) checkPinning(ctx context.Context, trial trialFunc) error {
-	facts := m.rec.Run().About()
-	if facts.PinningChecked {
+	if m.rec.Run().Facts.PinningChecked {
 		return nil // before an interruption
 	}
 	m.setGC(m.cfg.headline().GC)
@@ -55,8 +54,7 @@ func (m *measurement) checkPinning(ctx context.Context, trial trialFunc) error {
 			slight = append(slight, text)
 		}
 	}
-	facts.PinningChecked = true
-	m.rec.Update(func(s *result.Stages) { s.Facts = &facts })
+	m.rec.Update(func(s *result.Stages) { s.Facts.PinningChecked = true })
 	advice := "; compare with -pinned=false -gc=ballast." // without -gc, that flag turns the Go GC off
 	if m.cfg.headline().GC != GCBallast {
 		advice = "; compare with -pinned=false."

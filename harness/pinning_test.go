@@ -80,7 +80,7 @@ func TestWaitingVariantIsRankedUnpinned(t *testing.T) {
 		if text := strings.Join(r.Caveats, " "); !strings.Contains(text, c.want) {
 			t.Errorf("caveats: %s", text)
 		}
-		if err := m.checkPinning(t.Context(), nil); err != nil || !r.About().PinningChecked { // no new trial
+		if err := m.checkPinning(t.Context(), nil); err != nil || !r.Facts.PinningChecked { // no new trial
 			t.Errorf("%+v, %v", r.Facts, err)
 		}
 		pinned := slices.DeleteFunc(r.Measured(), func(row *result.Row) bool { return !row.Pinned })

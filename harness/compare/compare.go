@@ -28,6 +28,13 @@ func DefaultOptions() Options {
 	return Options{Confidence: stats.DefaultConfidence, Margin: 0.05}
 }
 
+// Share returns the options to use for each of n comparisons, so that all n hold jointly with the confidence of o
+// (Bonferroni correction).
+func (o Options) Share(n int) Options {
+	o.Confidence = 1 - (1-o.Confidence)/float64(max(n, 1))
+	return o
+}
+
 // A Verdict says how B compares with A.
 type Verdict string
 
@@ -145,17 +152,12 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 		c.Relative = true
 		c.Warnings = append(c.Warnings, fmt.Sprintf("Different machines: only ratios to %s are compared, and a difference may come from the machines: %s.", result.Baseline, difference(a.Env, b.Env)))
 	}
-	added := slices.Concat(addedByScorecard(a, b), addedByScorecard(b, a))
-	if len(added) > 0 {
-		c.Warnings = append(c.Warnings, "Not compared, as only one run measures them for its scorecard: "+format.List(added, "and")+".")
+	if !c.Relative && a.Procs() != b.Procs() {
+		c.Warnings = append(c.Warnings, fmt.Sprintf("GOMAXPROCS was %d in A and %d in B, which affects the Go GC "+
+			"and the managers' sizes.", a.Procs(), b.Procs()))
 	}
-	changed := changedDefaults(a, b)
-	c.warnOfCPUs(a, b, changed)
 	rows := c.match(a, b, o, func(row *result.Row) string {
-		if changed[pointOf(row)] {
-			return ""
-		}
-		if row.Variant == result.Reference || slices.Contains(added, row.Workload) || c.Relative && row.Variant == result.Baseline {
+		if row.Variant == result.Reference || c.Relative && row.Variant == result.Baseline {
 			return ""
 		}
 		return row.Name()
@@ -204,17 +206,6 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 	}
 	c.warn(a, b)
 	return c, nil
-}
-
-// addedByScorecard returns the workloads that r has only for its scorecard. They must not make a
-// comparison incomplete with a release that had no scorecard, or no sessions.
-func addedByScorecard(r, other *result.Run) []string {
-	return slices.DeleteFunc([]string{"old-rows", "txn-horizon", "session-txn", "session-guarded"}, func(workload string) bool {
-		is := func(row result.Row) bool { return row.Workload == workload }
-		i := slices.IndexFunc(r.Rows, is)
-		return !r.Scorecard || i < 0 || other.Scorecard && r.Rows[i].About().Kind == result.KindCalls ||
-			slices.ContainsFunc(other.Rows, is)
-	})
 }
 
 func newComparison(a, b *result.Run, o Options) *Comparison {
@@ -368,5 +359,16 @@ func (c *Comparison) warnDependent() {
 	}
 	if few := len(c.Lines)/10 + 1; dependent > few {
 		c.Warnings = append(c.Warnings, fmt.Sprintf("In %d of %d cases consecutive values are correlated (lag-1), so their intervals are too narrow.", dependent, len(c.Lines)))
+	}
+}
+
+// requireEqualCPUs withdraws the verdict of a case that lacked CPUs in one run, and had more in the other.
+func (l *Line) requireEqualCPUs(row *result.Row, a, b int) {
+	busy := row.Threads
+	if row.Facts.Kind == result.KindStore {
+		busy++ // the vacuum
+	}
+	if a != b && busy > min(a, b) {
+		l.Verdict, l.Why = Undecided, fmt.Sprintf("the runs had %d and %d CPUs: measure both anew alike", a, b)
 	}
 }

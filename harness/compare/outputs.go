@@ -91,7 +91,7 @@ func (c *Comparison) judgeCases(names []string, a, b map[string][]sample, units 
 			}
 		}
 	}
-	c.Each = o.Share(max(intervals, 1)).Confidence
+	c.Each = o.Share(intervals).Confidence
 	test := newRankSum(c.Each)
 	for _, name := range names {
 		for _, m := range metrics[name] {

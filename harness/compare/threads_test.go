@@ -10,8 +10,8 @@ import (
 )
 
 // onEightCPUs returns a run with these thread counts of each workload.
-func onEightCPUs(facts *result.RunFacts, counts map[string][]int) *result.Run {
-	r := &result.Run{Env: result.Env{Allowed: "0-7", GOMAXPROCS: 8}, Stages: result.Stages{Facts: facts}}
+func onEightCPUs(procs int, counts map[string][]int) *result.Run {
+	r := &result.Run{Env: result.Env{Allowed: "0-7", GOMAXPROCS: 8}, Stages: result.Stages{Facts: result.RunFacts{Procs: procs}}}
 	for workload, list := range counts {
 		for _, threads := range list {
 			r.Rows = append(r.Rows, scorecardtest.Row("epoch", workload, threads, 3, 1))
@@ -20,52 +20,13 @@ func onEightCPUs(facts *result.RunFacts, counts map[string][]int) *result.Run {
 	return r
 }
 
-func TestOtherDefaultThreadsAreNotMissing(t *testing.T) {
-	thinned, given := &result.RunFacts{Procs: 8, Thinned: true}, &result.RunFacts{Procs: 8}
-	for name, c := range map[string]struct {
-		a, b      *result.RunFacts
-		unmatched int
-	}{
-		"older and default": {nil, thinned, 1}, "default and older": {thinned, nil, 1},
-		"older and given": {nil, given, 3}, "given and default": {given, thinned, 3},
-	} {
-		a := onEightCPUs(c.a, map[string][]int{"txn": {1, 2, 8}, "mixed": {8}})
-		got, err := Runs(a, onEightCPUs(c.b, map[string][]int{"txn": {1, 4, 8}}), Options{Confidence: 0.95})
-		if err != nil {
-			t.Fatal(err)
-		}
-		warns := strings.Contains(strings.Join(got.Warnings, " "), "only one release")
-		if len(got.Lines) != 2 || len(got.OnlyA)+len(got.OnlyB) != c.unmatched || warns != (c.unmatched == 1) {
-			t.Errorf("%s: %+v", name, got)
-		}
-	}
-}
-
-func TestOwnThreadsOfAnOlderRunAreMissing(t *testing.T) {
-	a := onEightCPUs(nil, map[string][]int{"txn": {1, 7}})
-	a.Command = strings.Fields("xbench run -threads 1,7")
-	b := onEightCPUs(&result.RunFacts{Procs: 8, Thinned: true}, map[string][]int{"txn": {1}})
-	if c, err := Runs(a, b, Options{Confidence: 0.95}); err != nil || len(c.OnlyA) != 1 {
-		t.Errorf("%v: %+v", err, c)
-	}
-}
-
-func TestThreadsOfAPartialRunAreMissing(t *testing.T) {
-	b := onEightCPUs(&result.RunFacts{Procs: 8, Thinned: true}, map[string][]int{"txn": {1}})
-	b.Partial = true
-	c, err := Runs(onEightCPUs(nil, map[string][]int{"txn": {1, 8}}), b, Options{Confidence: 0.95})
-	if err != nil || len(c.OnlyA) != 1 {
-		t.Errorf("%v: %+v", err, c)
-	}
-}
-
 func TestFewerCPUsAreNoSlowdown(t *testing.T) {
 	for procs, want := range map[int][]string{
 		8: nil, 2: {"Txn/variant=epoch/threads=9", "YcsbA/variant=epoch/threads=2"},
 	} {
 		counts := map[string][]int{"txn": {2, 9}, "ycsb-a": {1, 2}}
-		b := onEightCPUs(&result.RunFacts{Procs: procs}, counts)
-		c, err := Runs(onEightCPUs(nil, counts), b, Options{Confidence: 0.95})
+		b := onEightCPUs(procs, counts)
+		c, err := Runs(onEightCPUs(8, counts), b, Options{Confidence: 0.95})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -85,7 +46,7 @@ func TestFewerCPUsAreNoSlowdown(t *testing.T) {
 func TestCappedSamplesGetNoVerdict(t *testing.T) {
 	for side := range 2 {
 		counts := map[string][]int{"ycsb-a": {2}}
-		runs := [...]*result.Run{onEightCPUs(nil, counts), onEightCPUs(nil, counts)}
+		runs := [...]*result.Run{onEightCPUs(8, counts), onEightCPUs(8, counts)}
 		row := runs[side].Measured()[0]
 		row.Slices[0].Capped = true
 		c, err := Runs(runs[0], runs[1], Options{Confidence: 0.95})

@@ -99,15 +99,6 @@ func TestRoundTrip(t *testing.T) {
 			t.Errorf("a second file of that second is %s, %v", again, err)
 		}
 	}
-	paths, err := Latest(filepath.Join(dir, sampleEnv.Fingerprint()))
-	if err != nil || len(paths) != len(Kinds) {
-		t.Fatalf("the latest are %q, %v", paths, err)
-	}
-	for i, p := range paths {
-		if base := filepath.Base(p); base != "20260102T030405Z-"+Kinds[i]+"-2.json" {
-			t.Errorf("the latest of %s is %s", Kinds[i], base)
-		}
-	}
 }
 
 // TestOpen tells runs from evidence.
@@ -137,13 +128,9 @@ func TestOpen(t *testing.T) {
 	if _, err := result.Load(path); err == nil || !strings.Contains(err.Error(), `has the kind "mutants" and is not a benchmark run`) {
 		t.Errorf("evidence as a run: %v", err)
 	}
-	// A later file of evidence is not the newest run, and both are in a report.
+	// A later file of evidence is not the newest run.
 	if newest, err := result.Newest(dir); err != nil || newest != rec.JSONPath() {
 		t.Errorf("the newest run is %s, %v", newest, err)
-	}
-	paths, err := Latest(filepath.Dir(path))
-	if err != nil || !reflect.DeepEqual(paths, []string{rec.JSONPath(), path}) {
-		t.Errorf("the latest are %q, %v", paths, err)
 	}
 	if _, _, err := Open(filepath.Join(dir, "none.json")); err == nil || !strings.HasPrefix(err.Error(), "read results: ") {
 		t.Errorf("missing: %v", err)

@@ -114,23 +114,3 @@ func control(v reflect.Value) (text string, bad bool) {
 	}
 	return "", false
 }
-
-// Latest returns the paths of the files that a report should use from a machine's folder: the newest
-// run, then the newest file of each kind, where these exist.
-func Latest(folder string) ([]string, error) {
-	files, err := result.List(folder)
-	if err != nil {
-		return nil, fmt.Errorf("look for results: %w", err)
-	}
-	newest := map[string]string{}
-	for _, f := range files {
-		newest[f.Kind] = f.Path
-	}
-	var paths []string
-	for _, kind := range append([]string{""}, Kinds...) {
-		if path, ok := newest[kind]; ok {
-			paths = append(paths, path)
-		}
-	}
-	return paths, nil
-}

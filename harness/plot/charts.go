@@ -159,7 +159,7 @@ func (d *drawing) trace(workload string, rows []*result.Row) *Chart {
 }
 
 // replayed reports whether the rows are of a trace.
-func replayed(rows []*result.Row) bool { return rows[0].About().Kind == result.KindTrace }
+func replayed(rows []*result.Row) bool { return rows[0].Facts.Kind == result.KindTrace }
 
 // cost draws the time per op against the number of active transactions, for the
 // fewest and the most threads, a panel for each of these and mode; nil if that
@@ -242,7 +242,7 @@ func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row)
 
 // recedes reports whether a variant is neither one of the three main designs, nor one that the user has asked for.
 func (d *drawing) recedes(variant string) bool {
-	facts := d.run.About()
+	facts := d.run.Facts
 	askedFor := facts.OwnVariants || facts.Shown != nil || variant == facts.Baseline || d.run.Designs.Of(variant).Source != ""
 	return !askedFor && !slices.Contains(familiar[:mainDesigns], variant)
 }

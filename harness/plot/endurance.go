@@ -3,7 +3,6 @@ package plot
 import (
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/verdict"
 )
 
 // A timeSeries is one figure of the endurance runs.
@@ -21,7 +20,7 @@ var enduranceSeries = []timeSeries{
 	{"throughput", "Throughput", "The mean of each interval.", figure{text: plain, name: "million transactions per second", order: 1},
 		func(v result.Interval) float64 { return v.Rate / 1e6 }},
 	{lagSeries, "Horizon lag", "The largest in each interval. A faster variant runs more transactions in the same delay.", figure{text: plain, name: "million transactions", order: -1},
-		func(v result.Interval) float64 { return float64(v.HorizonLag) / 1e6 }},
+		func(v result.Interval) float64 { return float64(v.LagTransactions) / 1e6 }},
 	{"tail", "p99.9 latency", "Of the transactions that ended in each interval.", figure{text: duration, name: "time per transaction", log: true, order: -1},
 		func(v result.Interval) float64 { return max(v.P999, 1) }},
 	{"max", "Maximum latency", "Of the transactions that ended in each interval.", figure{text: duration, name: "time per transaction", log: true, order: -1},
@@ -40,7 +39,7 @@ func (d *drawing) endurance() (charts []*Chart) {
 		}
 		var omitted []string
 		for _, e := range d.run.Endurance {
-			if s.name == lagSeries && verdict.LagInDoubt(d.run, e.Variant, true) {
+			if s.name == lagSeries && e.LagHasGaps {
 				omitted = append(omitted, e.Variant)
 				continue
 			}

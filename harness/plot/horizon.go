@@ -5,7 +5,6 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/verdict"
 )
 
 // The metrics that count the transactions which the horizon had not passed.
@@ -31,7 +30,7 @@ func (d *drawing) horizon() []*Chart {
 	for _, row := range all {
 		_, mean := row.Metric(lagMean)
 		_, med := row.Metric(lagMedian)
-		if (mean || med) && verdict.LagInDoubt(d.run, row.Variant, false) {
+		if (mean || med) && row.Facts.LagHasGaps {
 			omitted = append(omitted, row.Variant)
 		} else if mean || med {
 			rows = append(rows, row)

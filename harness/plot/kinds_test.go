@@ -21,8 +21,8 @@ trace-shop: million transactions per second, all threads together; higher is bet
 why-short-transactions: events per 1000 transactions (6 threads, pinned, gc ballast)
   [] rwmutex:xx sharded:xx epoch-ordered:xx
 horizon: transactions that the horizon has not passed, whose versions vacuum must keep; lower is better (pinned, gc off)
-  [1 thread] rwmutex:xx sharded:xx
-  [6 threads] rwmutex:xx sharded:xx
+  [1 thread] rwmutex:xx sharded:xx epoch-ordered:xx
+  [6 threads] rwmutex:xx sharded:xx epoch-ordered:xx
 memory-bytes: bytes allocated per op; lower is better (6 threads, pinned, gc off)
   [] rwmutex:xxxx sharded:xxxx epoch-ordered:xxxx
 memory-allocs: allocations per op; lower is better (6 threads, pinned, gc off)
@@ -49,8 +49,7 @@ costs-epoch: time per operation as a multiple of the target; to pass, at most 1 
 // TestEveryKindIsDrawn: a run with figures for all has a picture of each kind, and none
 // is drawn twice.
 func TestEveryKindIsDrawn(t *testing.T) {
-	staged, err := Select(Charts(scorecardtest.Run(scorecardtest.Three()...)), "store", "length", "sweep", "endurance",
-		"scorecard")
+	staged, err := Select(Charts(scorecardtest.Run(scorecardtest.Three()...)), "store", "length", "sweep", "endurance")
 	if err != nil {
 		t.Fatal(err)
 	}

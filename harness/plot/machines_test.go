@@ -117,7 +117,7 @@ func TestStoreHasACurve(t *testing.T) {
 
 func TestCurveOfAnUnusualRun(t *testing.T) {
 	r := scorecardtest.Machine(4)
-	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-255", "0-255", 256, &result.RunFacts{Procs: 4}
+	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-255", "0-255", 256, result.RunFacts{Procs: 4}
 	r.Failures = []result.Failure{{Variant: "mine"}}
 	r.Curve = slices.DeleteFunc(r.Curve, func(row result.Row) bool { return row.Workload != "ycsb-a" })
 	c := newDrawing(r).scaling()[0]

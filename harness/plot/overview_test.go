@@ -78,7 +78,6 @@ func TestLookDependsOnTheNameAlone(t *testing.T) {
 func TestEachChartHasOneDenominator(t *testing.T) {
 	designs := append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 8, Trace: 3, Store: 1.5})
 	r := scorecardtest.Run(designs...)
-	r.RanksByStore = true
 	for name, want := range map[string]string{
 		"scorecard":       "Speed-up over rwmutex: epoch 1.5× sharded 1.25× rwmutex 1×",
 		"length-rival":    "Speed-up over sharded by transaction length: rwmutex 0.8× epoch 1.2× epoch-tsc 1.2×",
@@ -122,7 +121,7 @@ func TestScorecardBarsHaveTheRatiosOfTheTable(t *testing.T) {
 	for _, top := range []float64{3, 200} {
 		r := scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "mine", Alone: 1, Trace: 1, Store: 0.5},
 			scorecardtest.Design{Name: "readview", Alone: 1, Trace: 1, Store: top})...)
-		r.RanksByStore, r.Designs = true, result.Designs{{Variant: "mine", Source: "hash"}}
+		r.Designs = result.Designs{{Variant: "mine", Source: "hash"}}
 		c := only(Charts(r), "scorecard")[0]
 		lengths, colours := drawnBars(c)
 		if w, _ := c.size(); len(lengths) != 5 || lengths[0] < 0.7*w {
@@ -138,7 +137,7 @@ func TestScorecardBarsHaveTheRatiosOfTheTable(t *testing.T) {
 
 func TestHeapBarsAreSorted(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Three()...)
-	r.Rows, r.Stages = r.Store, result.Stages{RanksByStore: true, Facts: &result.RunFacts{Named: true}}
+	r.Rows, r.Stages = r.Store, result.Stages{Facts: result.RunFacts{Named: true}}
 	for i, row := range r.Rows {
 		mib := map[string]float64{"rwmutex": 4, "sharded": 1, "epoch": 2}[row.Variant]
 		r.Rows[i].Params = []result.Param{{Key: "hold", Value: "1s"}}

@@ -69,6 +69,8 @@ corun: smallest CPU share of any thread; higher is better (pinned, gc off)
 overview: throughput ratio, log scale; higher is better (pinned, gc off)
   [1 thread] sharded:xxxxxx epoch-ordered:xxxxxx
   [4 threads] sharded:xxxxxx epoch-ordered:xxxxxx
+scorecard: throughput ratio on 2 CPUs; higher is better
+  [] epoch-ordered:x sharded:x rwmutex:x
 `
 	if got := outline(Charts(sampleRun(1, 2, 4))); got != want {
 		t.Errorf("got:\n%s", got)
@@ -227,8 +229,11 @@ func TestEncode(t *testing.T) {
 		if c.categories != nil {
 			want = append(want[:5], c.categories...) // each whole, on one line
 		}
-		if c.Kind == "overview" {
+		switch c.Kind {
+		case "overview":
 			want[1] = "speed-up over rwmutex"
+		case "scorecard": // its bars have labels instead of an axis
+			want = want[:4]
 		}
 		for _, want := range want {
 			if !slices.Contains(text, want) {
@@ -281,7 +286,7 @@ func TestSmallRuns(t *testing.T) {
 		r.Rows[i].Unit, r.Rows[i].GC = "", ""
 	}
 	charts := Charts(r)
-	if len(charts) != 6 {
+	if len(charts) != 7 {
 		t.Fatalf("%d charts", len(charts))
 	}
 	for _, c := range charts {
@@ -408,7 +413,7 @@ func TestWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{"run-throughput-short-transactions.svg", "run-throughput-short-transactions.png"}
-	if len(paths) != 6 || filepath.Base(paths[0]) != want[0] || filepath.Base(paths[1]) != want[1] {
+	if len(paths) != 8 || filepath.Base(paths[0]) != want[0] || filepath.Base(paths[1]) != want[1] {
 		t.Errorf("wrote %v", paths)
 	}
 	for _, path := range paths {

@@ -38,7 +38,8 @@ func richRun() *result.Run {
 		collected.Responses = nil
 		replay := *row
 		replay.Workload, replay.Counters, replay.Latencies, replay.Sampled = "shop", nil, nil, nil
-		replay.Metrics = []result.Metric{{Name: lagMedian, Value: 20}, {Name: lagMax, Value: 500}, {Name: "horizon-samples", Value: 9}}
+		replay.Facts.Kind = result.KindTrace
+		replay.Metrics = []result.Metric{{Name: lagMedian, Value: 20}, {Name: lagMax, Value: 500}}
 		row.Responses = []result.Response{{Requests: 1000, Latency: row.Latencies[0], Slices: []result.Slice{*row.Sampled}}}
 		r.Rows = append(r.Rows, collected, replay)
 	}

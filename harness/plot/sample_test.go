@@ -21,6 +21,7 @@ func sampleRun(threads ...int) *result.Run {
 	rng := rand.New(rand.NewPCG(1, 2))
 	add := func(workload, variant string, threads int, pinned bool, ns float64, params ...result.Param) *result.Row {
 		row := result.Row{Workload: workload, Variant: variant, Threads: threads, Pinned: pinned, GC: "off", Unit: "transaction", Params: params}
+		row.Facts.Kind = result.KindCalls
 		for range 7 {
 			s := result.Slice{Seconds: 0.1, Contamination: result.Contamination{CoRun: 1}}
 			for range threads {

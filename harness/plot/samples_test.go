@@ -52,7 +52,7 @@ func TestTheMainDesignsStandOut(t *testing.T) {
 		cases = append(cases, v+" txn 1 1", v+" txn 2 1")
 	}
 	r := repeated(runOf(t, strings.Join(cases, ",")), 2)
-	r.Designs, r.Facts = result.Designs{{Variant: "mine", Source: "1"}}, &result.RunFacts{Baseline: "readview"}
+	r.Designs, r.Facts = result.Designs{{Variant: "mine", Source: "1"}}, result.RunFacts{Baseline: "readview"}
 	order := func(r *result.Run) (text string) {
 		for _, l := range Charts(r)[0].panels[0].minorFirst {
 			text += fmt.Sprint(" ", l.name, map[bool]string{true: "-"}[l.minor])
@@ -75,23 +75,17 @@ func TestTheMainDesignsStandOut(t *testing.T) {
 	}
 }
 
-func TestAnOlderLagWithGapsIsLeftOut(t *testing.T) {
+func TestALagWithGapsIsLeftOut(t *testing.T) {
 	r := runOf(t, "sharded log 2 1, epoch log 2 1, osic log 2 1, mine log 2 1")
-	r.Designs = result.Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "mine", Source: "1"}}
 	for i, row := range r.Rows {
-		r.Rows[i].Metrics = []result.Metric{{Name: lagMedian, Value: 170e6}}
-		r.Endurance = append(r.Endurance,
-			result.Endurance{Variant: row.Variant, Planned: 1, Intervals: []result.Interval{{End: 1, HorizonLag: 5}}})
+		r.Rows[i].Metrics, r.Rows[i].Facts.LagHasGaps = []result.Metric{{Name: lagMedian, Value: 170e6}}, i > 0
+		r.Endurance = append(r.Endurance, result.Endurance{Variant: row.Variant, Planned: 1, LagHasGaps: i == 3,
+			Intervals: []result.Interval{{End: 1, LagTransactions: 5}}})
 	}
-	for _, c := range []struct {
-		name, lines, note string
-		counts            bool
-	}{
-		{"horizon", "sharded", "xids too: epoch, mine and osic.", false},
-		{"endurance-lag", "sharded epoch osic", "xids too: mine.", false},
-		{"endurance-heap", "sharded epoch osic mine", "", false}, {"horizon", "sharded epoch osic mine", "", true},
+	for _, c := range []struct{ name, lines, note string }{
+		{"horizon", "sharded", "xids too: epoch, mine and osic."},
+		{"endurance-lag", "sharded epoch osic", "xids too: mine."}, {"endurance-heap", "sharded epoch osic mine", ""},
 	} {
-		r.Facts = &result.RunFacts{CountsLag: c.counts}
 		charts, err := Select(Charts(r), c.name)
 		if err != nil {
 			t.Fatal(err)

@@ -51,7 +51,7 @@ func TestCategoriesAreBars(t *testing.T) {
 		record(charts[1])
 	}
 	r.Rows = []result.Row{scorecardtest.Row("epoch", "txn", 2, 1, 1), scorecardtest.Row("epoch", "txn", 2, 1, 3)}
-	r.Rows[1].Pinned, r.RanksByStore, r.Facts = true, true, &result.RunFacts{Named: true}
+	r.Rows[1].Pinned, r.Facts = true, result.RunFacts{Named: true}
 	if got := bars(t, r, "scorecard"); got != "unpinned, gc ballast 2; pinned, gc ballast 6; " {
 		t.Error(got)
 	}

@@ -24,7 +24,6 @@ func storeRows(factor float64) (rows []result.Row) {
 
 func TestStorePlotKeepsItsPanelsApart(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Three()[0], scorecardtest.Three()[2])
-	r.RanksByStore = true
 	for _, row := range r.Store {
 		speed := map[string]float64{"rwmutex": 1, "epoch": float64(row.Threads)}[row.Variant]
 		r.Final = append(r.Final, scorecardtest.Row(row.Variant, row.Workload, row.Threads, 9, speed, row.Params...))
@@ -38,7 +37,7 @@ func TestStorePlotKeepsItsPanelsApart(t *testing.T) {
 
 func TestStorePlotShowsTheFinal(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Three()[0], scorecardtest.Three()[2])
-	r.RanksByStore, r.Store = true, storeRows(1)
+	r.Store = storeRows(1)
 	for want, final := range map[float64][]result.Row{2: nil, 3: storeRows(1.5), 2 + 1e-12: storeRows(5)[:2]} {
 		r.Final = final // the last one lacks a case, so the scorecard ignores it
 		c := newDrawing(r).store()[0]
@@ -57,12 +56,12 @@ func TestStorePlotShowsTheFinal(t *testing.T) {
 
 func TestABaselineOutsideTheFinalOnlyDividesTheStorePlot(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Three()[0], scorecardtest.Three()[2])
-	r.RanksByStore, r.Store, r.Final = true, storeRows(1), storeRows(1.5)
+	r.Store, r.Final = storeRows(1), storeRows(1.5)
 	for _, workload := range []string{"ycsb-a", "tpc-b"} {
 		r.Store = append(r.Store, scorecardtest.Row("slow", workload, 2, 9, 0.5))
 	}
 	r.Endurance = append(r.Endurance, result.Endurance{Variant: "slow", Stalls: true}) // so it is no contender
-	r.Facts = &result.RunFacts{Baseline: "slow"}
+	r.Facts = result.RunFacts{Baseline: "slow"}
 	for i, l := range newDrawing(r).store()[0].panels[0].lines {
 		for _, pt := range l.points {
 			if want := []float64{2, 6}[i]; math.Abs(pt.y-want) > 1e-9 || pt.lo > pt.y || pt.hi < pt.y {

@@ -191,7 +191,7 @@ func (d *drawing) lineLooks(sweeps []verdict.Sweep) map[string]look {
 	return of
 }
 
-func onStore(w verdict.Sweep) bool { return w.Row.About().Kind.OnStore() }
+func onStore(w verdict.Sweep) bool { return w.Row.Facts.Kind.OnStore() }
 
 // sweepTitle has each parameter that any of the sweeps names, so that a default appears beside the other values.
 func sweepTitle(w verdict.Sweep, all []verdict.Sweep) string {

@@ -124,16 +124,15 @@ func TestUnlikePanelsGetALogScale(t *testing.T) {
 
 func TestCurveOverWork(t *testing.T) {
 	sweep := runOf(t, "rwmutex tpc-b/work=0 2 1, a tpc-b/work=0 2 4, rwmutex tpc-b/work=9us 2 1, a tpc-b/work=9us 2 2")
-	sweep.Facts = &result.RunFacts{Swept: "work", Procs: 3}
+	sweep.Facts = result.RunFacts{Swept: "work", Procs: 3}
 	staged := runOf(t, "rwmutex txn 2 1, a txn 2 1")
-	staged.Work, staged.Facts = sweep.Rows, &result.RunFacts{Procs: 3}
-	const plots = 3
-	for _, r := range []*result.Run{sweep, staged} {
+	staged.Work, staged.Facts = sweep.Rows, result.RunFacts{Procs: 3}
+	for r, plots := range map[*result.Run]int{sweep: 3, staged: 4} { // the stage also has a plot of its mean
 		charts, err := Select(Charts(r), "sweep")
 		if err != nil || len(charts) != plots {
 			t.Fatalf("%d plots, want %d: %v", len(charts), plots, err)
 		}
-		c := charts[plots-1]
+		c := only(charts, "sweep-work-baseline")[0]
 		if _, rows := c.Table(); c.Name != "sweep-work-baseline" || fmt.Sprint(rows) != "[[0 4×] [9us 2×]]" ||
 			!strings.Contains(strings.Join(c.caption, " "), "holds for 2 CPUs") {
 			t.Errorf("%s has %v and the caption %q", c.Name, rows, c.caption)

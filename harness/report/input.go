@@ -140,7 +140,7 @@ func (f File) kind() string {
 	if f.Evidence != nil {
 		return f.Evidence.Kind
 	}
-	if f.Run.About().Costs {
+	if f.Run.Facts.Costs {
 		return "costs"
 	}
 	var loads []string

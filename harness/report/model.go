@@ -42,7 +42,7 @@ func newModel(files []File) *model {
 	for _, f := range m.files {
 		switch {
 		case f.Run == nil || len(f.Run.Measured())+len(f.Run.Endurance) == 0:
-		case f.Run.About().Costs:
+		case f.Run.Facts.Costs:
 			m.judged = append(m.judged, f.Run)
 		default:
 			m.runs = append(m.runs, f.Run)
@@ -104,7 +104,7 @@ func byRelevance(runs []*result.Run) []*result.Run {
 		for _, row := range r.Headline() {
 			workloads[row.FullName()] = true
 			samples += len(row.Slices)
-			if row.Threads > cmp.Or(r.About().Procs, r.Env.CPUs()) {
+			if row.Threads > cmp.Or(r.Facts.Procs, r.Env.CPUs()) {
 				fits = 0
 			}
 		}

@@ -37,12 +37,9 @@ func (m *model) recommend(r *Report, only []string) {
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return card.Line(v) != nil })
 	} else if s := summary.New(m.runs[0].Without(failed)); s == nil {
 		sentences = append(sentences, "No recommendation: no variant is left.")
-	} else { // a paced run, or one of an older release
-		sentences = append(sentences, s.Recommendation()...)
+	} else {
+		sentences = append(sentences, "No recommendation: the trace's pace sets the throughput, so compare the latencies.")
 		caveats = append(s.Caveats(), scorecard.CheckNotes(s.Run.Checks)...)
-		if len(s.Variants) == 1 && len(m.runs[0].Variants()) > 1 {
-			sentences = []string{sentences[0], "No comparison: only " + s.Baseline + " is left."}
-		}
 		r.Overview = m.overview(s.Run)
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return slices.Contains(s.Variants, v) })
 	}

@@ -11,7 +11,6 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
-	"xidlab/harness/summary"
 )
 
 var three = map[string]float64{"rwmutex": 90, "sharded": 50, "epoch": 20}
@@ -23,20 +22,21 @@ func TestRecommendation(t *testing.T) {
 		alter        func(*result.Run)
 		start, later string
 	}{
-		{"a clear winner", sample.Work{Times: three}, nil, "Choose epoch:", "beyond 2 threads"},
+		{"a clear winner", sample.Work{Times: three}, nil, "Choose epoch:", "4.58× the throughput of rwmutex"},
 		{"the baseline wins", sample.Work{Times: two(20, 40)}, nil, "Choose rwmutex:", "of rwmutex"},
-		{"two tie", sample.Work{Times: map[string]float64{"rwmutex": 60, "epoch": 20, "sharded": 20}}, nil, "Choose sharded or epoch:", "tie"},
-		{"noise", sample.Work{Times: two(40, 40), Noise: 0.2}, nil, "No winner", "imprecise"},
+		{"two tie", sample.Work{Times: map[string]float64{"rwmutex": 60, "epoch": 20, "sharded": 20}}, nil, "Choose epoch or sharded:", "tie"},
+		{"noise", sample.Work{Times: two(40, 40), Noise: 0.2}, nil, "No winner", "cannot tell"},
 		{"within the margin", sample.Work{Times: two(41.6, 40), Noise: 0.02, Slices: 60}, nil, "No winner", "tie"},
-		{"too few samples", sample.Work{Times: three, Slices: 3}, nil, "No winner", "no interval"},
+		{"too few samples", sample.Work{Times: three, Slices: 3}, nil, "epoch leads", "needs 6 samples, not 3"},
 		{"external load", sample.Work{Times: three, Disturbed: 20}, nil, "Choose epoch:", "unreliable"},
 		{"no overlap", sample.Work{Times: three, Apart: 20}, nil, "Choose epoch:", "unreliable"},
 		{"one variant", sample.Work{Times: two(0, 20)}, nil, "No comparison", "epoch"},
-		{"partial", sample.Work{Times: three}, func(r *result.Run) { r.Partial = true }, "No recommendation", "interrupted"},
-		{"one CPU", sample.Work{Times: three}, func(r *result.Run) { r.Env.Allowed, r.Env.Online, r.Env.GOMAXPROCS = "0", "0", 1 }, "Choose epoch:", "shared 1 CPU"},
+		{"partial", sample.Work{Times: three}, func(r *result.Run) { r.Partial = true }, "No recommendation", "incomplete"},
+		{"paced", sample.Work{Times: three}, func(r *result.Run) { r.Facts.Paced = true }, "No recommendation", "pace"},
+		{"one CPU", sample.Work{Times: three}, func(r *result.Run) { r.Env.Allowed, r.Env.Online, r.Env.GOMAXPROCS = "0", "0", 1 }, "Choose epoch:", "The threads shared CPUs"},
 		{"an exception", sample.Work{Times: two(40, 20)}, func(r *result.Run) {
 			sample.Add(r, sample.Work{Workload: "txn", Threads: 1, Times: two(20, 30)})
-		}, "Choose epoch:", "on txn with 1 thread, rwmutex is"},
+		}, "Choose epoch:", "0.67× (±3%) that of rwmutex (txn, 1 thread)"},
 	} {
 		c.work.Workload, c.work.Threads = "txn", 2
 		run := sample.Run(c.work)
@@ -46,9 +46,6 @@ func TestRecommendation(t *testing.T) {
 		r := of(t, run)
 		if got := fmt.Sprint(all(r), r.Caveats); !strings.HasPrefix(got, c.start) || !strings.Contains(got, c.later) {
 			t.Errorf("%s: want %q and %q in\n%s", c.name, c.start, c.later, got)
-		}
-		if want := strings.Join(summary.New(run).Recommendation(), "\n") + "\n"; all(r) != want {
-			t.Errorf("%s: the page says\n%sand the terminal\n%s", c.name, all(r), want)
 		}
 	}
 }
@@ -66,7 +63,7 @@ func TestEqualVariantsRarelyDiffer(t *testing.T) {
 		}
 		run := sample.Run()
 		run.Rows = pool.Rows[first:]
-		if r := of(t, run); len(r.Answer) > 1 || !strings.HasPrefix(all(r), "No winner") {
+		if r := of(t, run); !strings.HasPrefix(all(r), "No winner") {
 			wrong++
 		}
 	}
@@ -108,7 +105,7 @@ func TestViolationIsNeverRecommended(t *testing.T) {
 		f := evidenceOf(c.kind)
 		c.fail(f)
 		r, page := checked(t, File{Evidence: evidenceOf(c.kind)}, File{Evidence: f})
-		if !strings.HasPrefix(all(r), "Excluded for failing a correctness check: epoch.\nChoose sharded:") ||
+		if !strings.HasPrefix(all(r), "Choose sharded:") || !strings.Contains(all(r), "epoch violates the contract") ||
 			len(r.Answer) > 3 || strings.Contains(r.Overview.Chart.Alt(), "epoch") || !strings.Contains(page, "**violation: ") {
 			t.Errorf("%s:\n%s", c.kind, page)
 		}
@@ -186,7 +183,7 @@ func TestWhichRunDecides(t *testing.T) {
 		"repeated":    {run(map[string]float64{"rwmutex": 10, "sharded": 50, "epoch": 50}), full, "Choose rwmutex"},
 		"a subset":    {run(map[string]float64{"rwmutex": 90, "sharded": 50}), full, "Choose epoch"},
 		"interrupted": {interrupted, full, "Choose epoch"},
-		"failed":      {failed, full, "correctness check: epoch.\nChoose sharded"},
+		"failed":      {failed, full, "Choose sharded: it has 1.81× the throughput of rwmutex when measured alone on 2 CPUs.\nNot recommended: epoch violates"},
 		"fixed":       {full, failed, "Choose epoch"},
 	} {
 		r, err := New(Current([]File{{Run: c.newer}, {Run: c.older}}), Options{})

@@ -70,7 +70,7 @@ func TestFitsAreInTables(t *testing.T) {
 
 func TestReportNamesTheCPUsInUse(t *testing.T) {
 	r, md := machine(1), new(strings.Builder)
-	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-63", "0-63", 64, &result.RunFacts{Procs: 1}
+	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-63", "0-63", 64, result.RunFacts{Procs: 1}
 	if err := WriteMarkdown(md, of(t, r)); err != nil {
 		t.Fatal(err)
 	}

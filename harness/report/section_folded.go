@@ -94,7 +94,7 @@ func (m *model) glossary() *Section {
 				continue
 			}
 			seen[name] = true
-			if row.About().Kind == result.KindTrace {
+			if row.Facts.Kind == result.KindTrace {
 				terms = append(terms, Term{code(name), "replay of a recorded trace"})
 			} else if l, _ := oltp.Find(name); l != nil {
 				terms = append(terms, Term{code(name), literal(l.Summary())})

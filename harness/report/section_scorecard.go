@@ -41,7 +41,7 @@ func (m *model) openWith(v *verdict.Verdict, r *Report) {
 	r.Overview, r.Slide = m.overview(run.Without(r.Excluded)), first("scorecard")
 	o.Limits = literals(scorecard.Limits(v))
 	o.memory, o.work = first("reader-heap"), first("sweep-work-mean")
-	if key, _, _ := strings.Cut(run.About().Swept, ","); v.Swept {
+	if key, _, _ := strings.Cut(run.Facts.Swept, ","); v.Swept {
 		o.sweep = first("sweep-"+key+"-baseline", when(key == "ops", "length-baseline"))
 	}
 	if t := scorecard.ShortTable(v); t != nil {

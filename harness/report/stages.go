@@ -45,7 +45,7 @@ func openExclusions(f File, newer []File) []string {
 		return nil
 	}
 	own := verdict.Variants(f.Run)
-	return verdict.Only(f.Run.About().Excluded, func(variant string) bool {
+	return verdict.Only(f.Run.Facts.Excluded, func(variant string) bool {
 		passes := func(n File) bool {
 			return verdicts(n.Evidence)[variant].Mark == Good || narrow(n.Evidence) && passedSome(n.Evidence, variant)
 		}

@@ -24,7 +24,7 @@ func TestOpensWithScorecard(t *testing.T) {
 	if n := strings.Count(shown, "(SomeDB)"); n != 2 || strings.Contains(shown, hostile) || strings.Contains(shown, "was not checked") {
 		t.Errorf("the caveat about the model appears %d times, a name is not escaped, or the check is missing", n)
 	}
-	for _, next := range []string{"Choose epoch", "2.62× the throughput of rwmutex", "scorecard.svg", "sharded (model)", "2.62±0%", "is a model", `<details class="more"`, "4.00±0%", "Live heap over time", "Throughput over time", "Horizon lag over time", "store.svg", "length-rival.svg", "overview.svg", "(short check)"} {
+	for _, next := range []string{"Choose epoch", "1.50× the throughput of rwmutex", "scorecard.svg", "sharded (model)", "1.50±0%", "is a model", `<details class="more"`, "4.00±0%", "Live heap over time", "Throughput over time", "Horizon lag over time", "store.svg", "length-rival.svg", "overview.svg", "(short check)"} {
 		var found bool
 		if _, shown, found = strings.Cut(shown, next); !found {
 			t.Fatalf("%q is missing or out of order", next)
@@ -60,7 +60,6 @@ func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 	// with gives each case of the store the values of a parameter. With named, these are the user's workloads.
 	with := func(named bool, key string, values ...string) *result.Run {
 		run := scorecardtest.Run(scorecardtest.Three()...)
-		run.RanksByStore = true
 		for _, value := range values {
 			for _, row := range run.Store {
 				row.Params = append(slices.Clone(row.Params), result.Param{Key: key, Value: value})
@@ -71,7 +70,7 @@ func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 			}
 		}
 		if named {
-			run.Rows, run.Stages = run.Work, result.Stages{RanksByStore: true, Facts: &result.RunFacts{Named: true}}
+			run.Rows, run.Stages = run.Work, result.Stages{Facts: result.RunFacts{Named: true}}
 			run.Facts.Swept = when(len(values) > 1, key)
 		}
 		return run

@@ -121,8 +121,8 @@ func (r *Run) Disturbed(row *Row, samples ...Slice) bool {
 // as those of the store do, or if they are unpinned and wake each other. Their waits show external load only
 // if the machine was busy, and the samples do not say when.
 func (r *Run) judge(row *Row, samples []Slice) (contaminated, apart int) {
-	cpus, yield := r.Env.CPUs(), row.About().Kind == KindStore
-	busy := r.Busy && !r.About().MarksLoad
+	cpus, yield := r.Env.CPUs(), row.Facts.Kind == KindStore
+	busy := r.Busy && !r.Facts.MarksLoad
 	for _, s := range samples {
 		if s.CPUs == 0 && row.Threads > cpus {
 			s.CPUs = cpus // it stays 0 if the machine is unknown

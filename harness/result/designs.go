@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"slices"
 
 	"xidlab/internal/format"
@@ -34,6 +35,11 @@ func (list Designs) Of(variant string) Design {
 
 // SessionsOnly reports whether a variant offers only sessions and a horizon.
 func (list Designs) SessionsOnly(variant string) bool { return list.Of(variant).SessionsOnly }
+
+// Family returns the variant that stands for the design of a variant, which may be that variant itself.
+func (list Designs) Family(variant string) string {
+	return cmp.Or(list.Of(variant).Facts.Family, variant)
+}
 
 // Changed reports whether the two lists record different code for a variant.
 func (list Designs) Changed(other Designs, variant string) bool {

@@ -106,6 +106,7 @@ func Decode(path string, raw []byte) (*Run, error) {
 	if err := run.check(); err != nil {
 		return nil, Damaged(path, err)
 	}
+	run.migrate()
 	return run, nil
 }
 

@@ -29,6 +29,7 @@ type Recorder struct {
 // Partial, and writes the files at once, so that an unwritable folder is detected before measuring. It
 // keeps any rows that run already has.
 func Create(dir string, run Run) (*Recorder, error) {
+	run.Facts.CountsLag = true
 	folder, err := Folder(dir, run.Env)
 	if err != nil {
 		return nil, fmt.Errorf("results folder: %w; choose another one with -o", err)
@@ -57,7 +58,7 @@ func Create(dir string, run Run) (*Recorder, error) {
 }
 
 // Resume continues recording a partial run; path names the run's .json or .bench file. It returns
-// an error if the run is complete.
+// an error if the run is complete, or too old to be continued.
 func Resume(path string) (*Recorder, error) {
 	written, err := os.Stat(Locate(path)) // before it is read
 	if err != nil {
@@ -69,6 +70,9 @@ func Resume(path string) (*Recorder, error) {
 	}
 	if !run.Partial {
 		return nil, fmt.Errorf("resume: %s is already complete", path)
+	}
+	if !run.resumable() {
+		return nil, fmt.Errorf("resume: %s was started by a release before 0.9.0, which measured differently: start a new run", path)
 	}
 	if file := Locate(path); textfile.TrimExtension(file) != file { // it would stay partial beside the new file
 		return nil, fmt.Errorf("resume: %s is compressed: decompress it first", file)

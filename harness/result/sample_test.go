@@ -59,5 +59,7 @@ func sampleRun() Run {
 	for i := range short.Slices {
 		short.Slices[i].Contamination = Contamination{RunDelay: 150 * time.Millisecond, Voluntary: pin.Unknown, Involuntary: pin.Unknown, Steal: pin.Unknown, Pressure: pin.Unknown, CoRun: 0.4}
 	}
+	r.Facts.CountsLag = true
+	r.migrate() // it fills in the facts of the rows and variants
 	return r
 }

@@ -55,12 +55,3 @@ func (r *Run) incomparable() (warnings []string) {
 	}
 	return warnings
 }
-
-// skippedFor reports whether a variant has skipped any work for lack of a capability.
-func (r *Run) skippedFor(variant, capability string) bool {
-	return slices.ContainsFunc(r.Skipped, func(s Skip) bool { return s.Variant == variant && s.Lacks == capability }) ||
-		slices.ContainsFunc(r.Rows, func(row Row) bool {
-			full := Row{Workload: row.Workload, Threads: row.Threads, Pinned: row.Pinned, GC: row.GC}
-			return row.Variant == variant && slices.Contains(row.Lacks(&full), capability)
-		})
-}

@@ -5,8 +5,7 @@ import (
 	"slices"
 )
 
-// Stages holds what xbench run records beside its rows. It is empty in files from before these
-// stages existed.
+// Stages holds what xbench run records beside its rows.
 type Stages struct {
 	Checks    []Check     `json:"checks,omitempty"`
 	Endurance []Endurance `json:"endurance,omitempty"`
@@ -25,9 +24,6 @@ type Stages struct {
 	// Clients has one case on the store for each variant, with the response times of single transactions.
 	// Each quantile is the median of that quantile in the samples.
 	Clients []Row `json:"clients,omitempty"`
-	// RanksByStore is set if the recommendation ranks by the store where it can, with or without a scorecard.
-	// Without it, all columns of the scorecard count.
-	RanksByStore bool `json:"ranks_by_store,omitempty"`
 	// Scorecard is set if the run is summarized by a scorecard, as one of all workloads is.
 	Scorecard bool `json:"scorecard,omitempty"`
 	// Busy is set if other processes or the hypervisor took over a fifth of the CPUs in some stage.
@@ -38,9 +34,9 @@ type Stages struct {
 	// failures, and the results of the other variants are complete.
 	Concluded bool `json:"concluded,omitempty"`
 
-	Facts *RunFacts `json:"facts,omitempty"`
+	Facts RunFacts `json:"facts,omitzero"`
 	// Choices has the rankings of a concluded run, so that it keeps its verdict under later rules. The one among all
-	// variants comes first. Releases up to 0.6.0 recorded none.
+	// variants comes first. A run without them is ranked when it is shown.
 	Choices []Choice `json:"choices,omitempty"`
 }
 
@@ -145,32 +141,31 @@ type Endurance struct {
 	Violation   string  `json:"violation,omitempty"` // a wrong answer, a panic or a blocked call
 
 	Intervals []Interval `json:"intervals"` // in order of time
+	// LagHasGaps is set if the lags of the intervals may include unused xids, and so are no numbers of transactions.
+	LagHasGaps bool `json:"-"`
 }
 
 // An Interval is a part of an endurance run.
 type Interval struct {
-	End        float64 `json:"end_s"` // since the start of the run
-	Rate       float64 `json:"txns_per_s"`
-	Heap       int64   `json:"heap_bytes"`       // the largest reading
-	HorizonLag int64   `json:"horizon_lag_xids"` // the largest reading
-	P999       float64 `json:"p999_ns"`          // of the transactions that ended in the interval
-	Max        float64 `json:"max_ns"`
+	End             float64 `json:"end_s"` // since the start of the run
+	Rate            float64 `json:"txns_per_s"`
+	Heap            int64   `json:"heap_bytes"`       // the largest reading
+	LagTransactions int64   `json:"horizon_lag_xids"` // that the horizon had not passed; the largest reading
+	P999            float64 `json:"p999_ns"`          // of the transactions that ended in the interval
+	Max             float64 `json:"max_ns"`
 }
 
 // StoreRun returns the cases of [Stages.Store] as a run of their own.
 func (r *Run) StoreRun() *Run {
 	store := *r
 	store.Rows, store.Stages, store.Skipped = r.Store, Stages{Busy: r.Busy, Facts: r.Facts}, nil
-	if r.Facts != nil && r.Facts.Swept != "" { // that fact is about Rows
-		store.Facts = new(*r.Facts)
-		store.Facts.Swept = ""
-	}
+	store.Facts.Swept = "" // that fact is about Rows
 	return &store
 }
 
 // Failed returns the variants that violated the contract, in r or according to another file.
 func (r *Run) Failed() []string {
-	failed := slices.Clone(r.About().Excluded)
+	failed := slices.Clone(r.Facts.Excluded)
 	for _, c := range r.Checks {
 		if c.Violation != "" {
 			failed = append(failed, c.Variant)
@@ -232,7 +227,7 @@ func (s *Stages) check() error {
 		}
 		end := 0.0
 		for k, v := range e.Intervals {
-			figures := []float64{v.End, v.Rate, float64(v.Heap), float64(v.HorizonLag), v.P999, v.Max}
+			figures := []float64{v.End, v.Rate, float64(v.Heap), float64(v.LagTransactions), v.P999, v.Max}
 			if v.End < end+1e-9 || slices.Min(figures) < 0 || slices.Max(figures) > 1<<63 {
 				return fmt.Errorf("interval %d of endurance run %d is out of order or out of range", k, i)
 			}

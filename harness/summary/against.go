@@ -38,7 +38,7 @@ func (s *Summary) Against(rival string) (list []Comparison) {
 	}
 	confidence := 1 - (1-stats.DefaultConfidence)/float64(len(list))
 	for i, c := range cases {
-		list[i].Faster = !s.Run.Partial && !s.Run.About().Paced && c.Rates(list[i].Variant).Beats(c.Rates(rival), confidence)
+		list[i].Faster = !s.Run.Partial && !s.Run.Facts.Paced && c.Rates(list[i].Variant).Beats(c.Rates(rival), confidence)
 	}
 	return list
 }

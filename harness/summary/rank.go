@@ -86,16 +86,3 @@ func (c Case) markFastest(faster func(a, b int) bool) {
 		c.Cells[v].Fastest = !beaten[v] && len(c.Cells[v].rates) > 0
 	}
 }
-
-// Fastest returns the variants that are [Cell.Fastest] in c.
-func (s *Summary) Fastest(c Case) (names []string) {
-	for v, cell := range c.Cells {
-		if cell.Fastest {
-			names = append(names, s.Variants[v])
-		}
-	}
-	return names
-}
-
-// Winners returns the variants that are fastest over all workloads at the highest thread count.
-func (s *Summary) Winners() []string { return s.Fastest(s.Panels[len(s.Panels)-1].Overall) }

@@ -1,6 +1,6 @@
-// Package summary reduces a run to its conclusion: the speed-up of each variant over a baseline in
-// the headline mode (see [result.ModeRank]), and which variants are fastest. The terminal summary,
-// the overview plot and the report all use it.
+// Package summary computes the matrix of a run: the speed-up of each variant over a baseline on each workload, in the
+// headline mode (see [result.ModeRank]). The terminal, the overview plot and the report show it. It recommends nothing,
+// because package verdict does that.
 //
 // A speed-up is the median ratio of samples that were taken next to each other in
 // random order. Each has its own 95 % interval. The claims that one variant is
@@ -15,6 +15,9 @@ import (
 	"xidlab/harness/stats"
 	"xidlab/internal/rank"
 )
+
+// Mean is the [Case.Workload] of a geometric mean.
+const Mean = "geometric mean"
 
 // A Summary covers the headline mode of one run.
 type Summary struct {
@@ -74,7 +77,7 @@ func New(r *result.Run) *Summary {
 	for _, n := range m.Ends() {
 		s.Panels = append(s.Panels, s.panel(n, m.Cases(n)))
 	}
-	if !r.Partial && !r.About().Paced {
+	if !r.Partial && !r.Facts.Paced {
 		s.rank()
 	}
 	return s
@@ -107,7 +110,7 @@ func (s *Summary) panel(threads int, cases []rank.Case) Panel {
 			means[name] = rank.Overall(common, name, rounds)
 		}
 	}
-	p.Overall, p.Common, p.common = s.relate("geometric mean", means), len(common), common
+	p.Overall, p.Common, p.common = s.relate(Mean, means), len(common), common
 	return p
 }
 

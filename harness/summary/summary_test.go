@@ -56,35 +56,54 @@ func eachSample(rows []result.Row, edit func(*result.Slice)) {
 	}
 }
 
-func text(r *result.Run) string {
-	s := New(r)
-	return s.Text(s.Recommendation())
+// winners returns the variants that are marked in the mean with the most threads.
+func winners(s *Summary) (names []string) {
+	for v, cell := range s.Panels[len(s.Panels)-1].Overall.Cells {
+		if cell.Fastest {
+			names = append(names, s.Variants[v])
+		}
+	}
+	return names
 }
 
-func TestConclusions(t *testing.T) {
-	exact := func(speeds ...float64) *result.Run { return synthetic(1, 4, 20, 0, speeds...) }
+func text(r *result.Run) string { return New(r).Text() }
+
+func exact(speeds ...float64) *result.Run { return synthetic(1, 4, 20, 0, speeds...) }
+
+func TestMarksOfTheMean(t *testing.T) {
+	outlier := func(r *result.Run) { eachSample(r.Rows[5:6], func(s *result.Slice) { s.Seconds /= 100 }) }
+	for i, c := range []struct {
+		run  *result.Run
+		want string
+	}{
+		{exact(1, 2, 4), "epoch"}, {exact(1, 4, 4.1), "sharded epoch"}, {exact(1, 0.5), "rwmutex"}, {exact(1, 1.03), ""},
+		{synthetic(1, 1, 20, 0.5, 1, 1), ""}, {synthetic(1, 1, 20, 0.5, 1, 50, 50), "sharded epoch"},
+		{synthetic(1, 1, 3, 0, 1, 4), ""}, {synthetic(1, 13, 3, 0, 1, 4), "sharded"},
+		{edited(synthetic(1, 2, 6, 0, 1, 2, 2), outlier), "epoch"}, {edited(synthetic(1, 4, 3, 0, 1, 2, 2), outlier), ""},
+		{edited(exact(1, 4), func(r *result.Run) { r.Partial = true }), ""},
+		{edited(exact(1, 4), func(r *result.Run) { r.Facts.Paced = true }), ""},
+		{edited(synthetic(1, 1, 20, 0, 1, 4), func(r *result.Run) {
+			r.Rows[3].Metrics = []result.Metric{{Name: "transaction-snapshots-unguarded", Value: 7}}
+		}), ""},
+		{edited(exact(4, 1), func(r *result.Run) {
+			for i := range r.Rows {
+				r.Rows[i].GC = "off"
+			}
+			r.Rows = append(r.Rows, exact(1, 4).Rows...)
+		}), "sharded"},
+	} {
+		if got := strings.Join(winners(New(c.run)), " "); got != c.want {
+			t.Errorf("case %d marks %q, want %q", i, got, c.want)
+		}
+	}
+}
+
+func TestText(t *testing.T) {
 	for _, c := range []struct {
 		run  *result.Run
 		want string
 	}{
-		{exact(1, 2, 4), "Choose epoch: it is the fastest with 2 threads. Over 4 workloads (geometric mean), epoch has 2.00× the throughput of sharded, the best other design, and 4.00× that of rwmutex (4.00× with 1 thread)."},
 		{exact(1, 2, 4), "geometric mean 1.00 2.00 ±"},
-		{exact(1, 4, 4.1), "Choose sharded or epoch: they tie"},
-		{exact(1, 0.5), "Choose rwmutex"},
-		{exact(1, 1.03), "No winner: the variants tie"},
-		{exact(1), "only rwmutex was measured"},
-		{synthetic(1, 1, 20, 0.5, 1, 1), "No winner: this run is too imprecise"},
-		{synthetic(1, 1, 20, 0.5, 1, 50, 50), "sharded and epoch lead, but"},
-		{synthetic(1, 1, 3, 0, 1, 4), "No winner: ranking needs 8 samples and this run has 3"},
-		{edited(synthetic(1, 2, 6, 0, 1, 2, 2), func(r *result.Run) {
-			eachSample(r.Rows[5:6], func(s *result.Slice) { s.Seconds /= 100 }) // sharded must not count as a leader
-		}), "Choose epoch:"},
-		{edited(synthetic(1, 4, 3, 0, 1, 2, 2), func(r *result.Run) {
-			eachSample(r.Rows[5:6], func(s *result.Slice) { s.Seconds /= 100 })
-		}), "No winner: ranking needs"},
-		{edited(synthetic(1, 1, 20, 0, 1, 4), func(r *result.Run) {
-			r.Rows[3].Metrics = []result.Metric{{Name: "transaction-snapshots-unguarded", Value: 7}}
-		}), "No recommendation: no workload ran in full"},
 		{edited(exact(1, 4), func(r *result.Run) {
 			r.Env.Allowed = "0"
 			eachSample(r.Rows[2:3], func(s *result.Slice) { s.Contamination.Steal = time.Second })
@@ -93,40 +112,19 @@ func TestConclusions(t *testing.T) {
 			r.Rows[0].Metrics = []result.Metric{{Name: "write-conflicts-percent", Value: 79}}
 		}), "most transactions end in a write conflict on w0 with 1 thread."},
 		{edited(exact(1, 4), func(r *result.Run) { r.Caveats = []string{"Little memory."} }), "Limits: Little memory."},
-		{edited(exact(1, 4), func(r *result.Run) {
-			r.Partial, r.Failures = true, []result.Failure{{Variant: "mine", Workload: "w0"}}
-		}), "No recommendation: mine violated the contract on w0"},
-		{synthetic(1, 13, 3, 0, 1, 4), "Choose sharded"},
 		{synthetic(1, 13, 3, 0, 1, 4), "26 of 26 speed-ups have no interval"},
-		{edited(exact(1, 4), func(r *result.Run) { r.Partial = true }), "No recommendation: the run was interrupted"},
-		{edited(exact(1, 4), func(r *result.Run) { r.Command = []string{"run", "-pace", "1x"} }), "No recommendation: the trace's pace"},
-		{edited(exact(1, 4), func(r *result.Run) { r.Command = []string{"run", "-pace=max"} }), "Choose sharded"},
 		{edited(exact(1, 4), func(r *result.Run) { r.Env.Allowed = "0" }), "2 threads shared 1 CPU"},
 		{edited(exact(1, 4), func(r *result.Run) { r.Rows[2].Slices = nil }), "leaves out 1 workload"},
 		{edited(exact(1, 2, 4), func(r *result.Run) {
 			r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Variant == "rwmutex" })
-		}), "epoch has 2.00× the throughput of sharded"},
-		{edited(exact(1, 4), func(r *result.Run) {
-			eachSample(r.Rows[:1], func(s *result.Slice) { s.Seconds /= 8 })
-		}), "on w0 with 1 thread, rwmutex is 2.00× as fast as sharded"},
+		}), "Speed-up over sharded"},
 		{edited(exact(1, 4), func(r *result.Run) {
 			eachSample(r.Rows[:1], func(s *result.Slice) { s.Contamination.Moved = true })
 		}), "?4.00"},
-		{edited(exact(1, 4), func(r *result.Run) {
-			eachSample(r.Rows, func(s *result.Slice) { s.Contamination.CoRun = 0.5 })
-		}), "threads often waited for a CPU"},
-		{edited(exact(1, 4), func(r *result.Run) { r.Busy = true }), "the machine was busy"},
-		{edited(exact(4, 1), func(r *result.Run) {
-			for i := range r.Rows {
-				r.Rows[i].GC = "off"
-			}
-			r.Rows = append(r.Rows, exact(1, 4).Rows...)
-		}), "Choose sharded"},
 		{edited(exact(1, 4), func(r *result.Run) { r.Rows[0].Workload = "a\x1b[2J" }), `a\x1b[2J`},
 	} {
-		got := text(c.run)
-		if !strings.Contains(strings.Join(strings.Fields(got), " "), c.want) || len(New(c.run).Recommendation()) > 3 {
-			t.Errorf("want %q and at most three sentences in\n%s", c.want, got)
+		if got := text(c.run); !strings.Contains(strings.Join(strings.Fields(got), " "), c.want) {
+			t.Errorf("want %q in\n%s", c.want, got)
 		}
 	}
 	if New(new(result.Run)) != nil {
@@ -140,7 +138,7 @@ func TestEqualVariants(t *testing.T) {
 		ranked, intervals, covered := 0, 0, 0
 		for seed := range uint64(runs) {
 			s := New(synthetic(seed, 6, samples, 0.3, 1, 1, 1))
-			if len(s.Winners()) > 0 || len(s.exception(nil)) > 0 {
+			if slices.ContainsFunc(s.compared(), func(c Cell) bool { return c.Fastest }) || len(winners(s)) > 0 {
 				ranked++
 			}
 			for _, c := range s.compared() {
@@ -175,26 +173,18 @@ func TestTenVariantsFitOneScreen(t *testing.T) {
 	}
 }
 
-func TestPacedRunIsNotRanked(t *testing.T) {
-	r := synthetic(1, 1, 20, 0, 1, 4)
-	r.Command = []string{"run", "-pace=1x"}
-	if winners := New(r).Winners(); winners != nil {
-		t.Errorf("%v are marked fastest", winners)
-	}
-}
-
 func TestSessionsOnlyLeaveTheMeanAsItIs(t *testing.T) {
 	r := synthetic(1, 4, 30, 0.01, 1, 2, 9)
-	r.Designs = result.Designs{{Variant: "epoch", SessionsOnly: true}}
-	if got := New(r).Winners(); !slices.Equal(got, []string{"epoch"}) {
+	r.Designs = result.Designs{{Variant: "epoch", SessionsOnly: true, Facts: result.DesignFacts{Lacks: format.PlainCalls}}}
+	if got := winners(New(r)); !slices.Equal(got, []string{"epoch"}) {
 		t.Errorf("with every workload run, the winners are %v", got)
 	}
 	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Variant == "epoch" && row.Workload != "w0" })
 	s := New(r)
-	if got := s.Winners(); !slices.Equal(got, []string{"sharded"}) || s.Panels[1].Common != 4 {
+	if got := winners(s); !slices.Equal(got, []string{"sharded"}) || s.Panels[1].Common != 4 {
 		t.Errorf("the winners are %v, over %d workloads", got, s.Panels[1].Common)
 	}
-	for _, want := range []string{"Choose sharded", "The mean leaves out epoch.", "epoch cannot do Status", "on w0"} {
+	for _, want := range []string{"The mean leaves out epoch.", "epoch cannot do Status"} {
 		if got := text(r); !strings.Contains(strings.Join(strings.Fields(got), " "), want) {
 			t.Errorf("no %q in\n%s", want, got)
 		}

@@ -17,17 +17,14 @@ const (
 	maxWidth = 120
 )
 
-// Text returns the summary for a terminal, with the given recommendation. Workloads
-// that do not fit into MaxLines are counted instead of listed.
-func (s *Summary) Text(recommendation []string) string {
+// Text returns the matrix and its caveats for a terminal. Workloads that do not fit into MaxLines are counted instead of
+// listed.
+func (s *Summary) Text() string {
 	text, limit := "\n", MaxLines
 	if len(s.skipped()) > 0 { // listing these must not displace results
 		limit += strings.Count(format.Paragraph("", 2, strings.Join(s.skipped(), " ")), "\n") + 1
 	}
-	for _, sentence := range recommendation {
-		text += format.Paragraph("", 2, format.Line(sentence))
-	}
-	text += format.Paragraph("Limits: ", 2, format.Line(strings.Join(format.Unsaid(s.Caveats(), recommendation), " ")))
+	text += format.Paragraph("Limits: ", 2, format.Line(strings.Join(s.Caveats(), " ")))
 	return s.matrixWithin(limit-strings.Count(text, "\n")) + text
 }
 
@@ -92,7 +89,7 @@ func (s *Summary) table(shown int, compact bool) string {
 func (s *Summary) showsMean(p Panel) bool { return p.Common > 1 && len(s.Variants) > 1 && !s.swept() }
 
 // swept reports whether the run is a sweep. A mean over the values of a parameter describes no engine.
-func (s *Summary) swept() bool { return s.Run.About().Swept != "" }
+func (s *Summary) swept() bool { return s.Run.Facts.Swept != "" }
 
 // row shows the baseline's own throughput, and the speed-up of the other variants.
 func (s *Summary) row(c Case, compact bool) []string {

@@ -39,7 +39,7 @@ func New(r *result.Run) *Matrix {
 		return nil
 	}
 	m := &Matrix{Baseline: rows[0].Variant}
-	for _, name := range []string{result.Baseline, r.About().Baseline} {
+	for _, name := range []string{result.Baseline, r.Facts.Baseline} {
 		if slices.ContainsFunc(rows, func(row *result.Row) bool { return row.Variant == name }) {
 			m.Baseline = name
 		}
@@ -109,14 +109,14 @@ func (m *Matrix) Cases(threads ...int) (cases []Case) {
 // once, in the form that all variants can replay.
 func WithoutFullTraces(cases []Case) []Case {
 	return slices.DeleteFunc(slices.Clone(cases), func(full Case) bool {
-		return slices.ContainsFunc(cases, func(c Case) bool { return c.Row.About().Reduces == full.Row.Workload })
+		return slices.ContainsFunc(cases, func(c Case) bool { return c.Row.Facts.Reduces == full.Row.Workload })
 	})
 }
 
 // Unequal reports whether the variants of r did different work in a row. session-horizon has no guard. A manager
 // with only sessions may then have nothing to look for, whereas the others must find the oldest active xid.
 func Unequal(r *result.Run, row *result.Row) bool {
-	return row.About().Kind == result.KindHorizon && slices.ContainsFunc(r.Variants(), r.Designs.SessionsOnly)
+	return row.Facts.Kind == result.KindHorizon && slices.ContainsFunc(r.Variants(), r.Designs.SessionsOnly)
 }
 
 // Ran reports whether a variant has run any of the cases, even in part.
@@ -136,7 +136,7 @@ func Oversubscribed(r *result.Run, threads int) bool {
 }
 
 // CPUs returns how many CPUs r used at a time, or 0 if that is unknown.
-func CPUs(r *result.Run) int { return cmp.Or(r.About().Procs, r.Env.CPUs()) }
+func CPUs(r *result.Run) int { return cmp.Or(r.Facts.Procs, r.Env.CPUs()) }
 
 func unreliable(r *result.Run, row *result.Row) bool {
 	f := r.Figures(row)

@@ -19,7 +19,7 @@ func MissingFeatures(r *result.Run, variants []string, brief bool) string {
 	var ends []string
 	who, singular := map[string][]string{}, map[string]string{}
 	for _, v := range variants {
-		facts, lacks := r.AboutVariant(v), []string(nil)
+		facts, lacks := r.Designs.Of(v).Facts, []string(nil)
 		for _, f := range format.Features {
 			if slices.Contains(strings.Split(facts.Lacks, ","), f.Interface) {
 				lacks = append(lacks, f.Offers)

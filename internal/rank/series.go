@@ -98,10 +98,10 @@ func Overall(cases []Case, variant string, rounds int) Entry {
 
 // BestRival returns the fastest variant of a run whose design differs from that of variant, or "".
 func BestRival(run *result.Run, variant string, rates func(variant string) Series) (rival string) {
-	lowest, family := math.Inf(1), run.AboutVariant(variant).Family
+	lowest, family := math.Inf(1), run.Designs.Family(variant)
 	for _, other := range run.Variants() {
 		if r := rates(variant).Over(rates(other)); r.N > 0 && r.Median < lowest &&
-			run.AboutVariant(other).Family != family {
+			run.Designs.Family(other) != family {
 			rival, lowest = other, r.Median
 		}
 	}

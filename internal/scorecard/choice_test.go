@@ -32,7 +32,7 @@ var designs = result.Designs{
 	{Variant: "epoch-tsc", Facts: result.DesignFacts{Family: "epoch"}},
 	{Variant: "epoch-mine", Facts: result.DesignFacts{Family: "epoch-mine"}},
 	{Variant: "basic", Facts: result.DesignFacts{Family: "basic", Lacks: "core.Pinner,core.Recoverer"}},
-	{Variant: "hekaton", SessionsOnly: true},
+	scorecardtest.SessionsOnly("hekaton"),
 	{Variant: "engine", SessionsOnly: true, Facts: result.DesignFacts{Family: "engine", Lacks: "core.Recoverer",
 		Adapted: true}},
 }
@@ -74,7 +74,7 @@ func rows(text string) (list []result.Row) {
 func namedRun(text string) *result.Run {
 	r := sample.Run()
 	r.Rows, r.Designs = rows(text), designs
-	r.Stages = result.Stages{RanksByStore: true, Concluded: true, Facts: &result.RunFacts{Named: true, OneRule: true}}
+	r.Stages = result.Stages{Concluded: true, Facts: result.RunFacts{Named: true}}
 	return r
 }
 
@@ -206,15 +206,6 @@ func TestRatiosFollowTheTable(t *testing.T) {
 	// The table puts epoch ahead, although hekaton is faster in most rounds.
 	says(t, answer(namedRun("short 2 rwmutex=0.5 hekaton=2,3,9 epoch=1,4,7")), "Choose epoch: it has 8.00×")
 	says(t, answer(namedRun("short 2 rwmutex=0.5 hekaton=1,4,7 epoch=2,3,9")), "Choose hekaton or epoch")
-}
-
-func TestStoredRunsKeepTheirRules(t *testing.T) {
-	r := namedRun("short 2 rwmutex=1 epoch=2 hekaton=2.06,2.12,2.22")
-	r.Scorecard, r.Facts = true, nil
-	says(t, answer(r), "Choose hekaton")
-	if r.Scorecard, r.RanksByStore = false, false; verdict.Decide(r) != nil {
-		t.Error("package summary no longer ranks a stored run without a scorecard")
-	}
 }
 
 func TestTooFewSamplesRankNothing(t *testing.T) {

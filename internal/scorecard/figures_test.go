@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
@@ -34,7 +33,6 @@ func TestABaselineChangesOnlyTheDivisor(t *testing.T) {
 	compared := 0
 	for seed, d := range randomRuns() {
 		other := *d.run
-		other.Facts = new(*d.run.Facts)
 		other.Facts.Baseline = d.Lines[(1+seed)%len(d.Lines)].Variant
 		again := verdict.Decide(&other)
 		for i, v := range append([]*verdict.Verdict{d.Verdict}, d.Values...) {
@@ -134,9 +132,6 @@ func TestANoisyTieIsNoTie(t *testing.T) {
 	r.Facts.Duration = 6
 	says(t, answer(r), "Choose epoch, but this run cannot tell which is fastest: epoch-tsc has 1.00× (0.20–5.00)|! tie|"+
 		"Telling epoch and epoch-tsc apart needs about -duration 54m -slices 12730.")
-	r.Facts.Duration, r.Finished = 0, r.Started.Add(3*time.Minute) // as from an older release
-	r.Endurance = []result.Endurance{{Variant: "epoch", Seconds: 60}}
-	says(t, answer(r), "-duration 1061m")
 	says(t, answer(namedRun("a 2 rwmutex=1 sharded=0.1,1,10")), "No winner, as this run cannot tell|! tie")
 	says(t, answer(namedRun("a 2 rwmutex=1 sharded=0.9,1,1.1")), "No winner: |rwmutex and sharded tie.|!cannot tell")
 	says(t, answer(namedRun("a 2 hekaton=20 rwmutex=1 sharded=0.1,1,10")), "This run cannot tell the others apart.")
@@ -193,14 +188,14 @@ func TestRatesNameTheirStage(t *testing.T) {
 	says(t, flatText(defaultRun(store)), "!~|!final|!drifted")
 }
 
-func TestAnOlderLagOfAUsersXidsIsLeftOut(t *testing.T) {
+func TestALagWithGapsIsLeftOut(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 mine=2 hekaton=2")
 	r.Designs = append(result.Designs{{Variant: "mine", Source: "1"}}, r.Designs...)
 	for i, variant := range []string{"rwmutex", "mine", "hekaton"} {
 		r.Endurance = append(r.Endurance,
-			result.Endurance{Variant: variant, Intervals: []result.Interval{{HorizonLag: int64(771 + i)}}})
+			result.Endurance{Variant: variant, Intervals: []result.Interval{{LagTransactions: int64(771 + i)}}})
 	}
-	says(t, flatText(r), " 771 |! 772 | 773 ")
-	r.Facts.CountsLag = true
 	says(t, flatText(r), " 772 ")
+	r.Endurance[len(r.Endurance)-2].LagHasGaps = true
+	says(t, flatText(r), " 771 |! 772 | 773 ")
 }

@@ -30,7 +30,7 @@ func contest(changed speeds, noise float64, seed uint64) *result.Run {
 		}
 	}
 	r, rng := scorecardtest.Run(designs...), rand.New(rand.NewPCG(seed, 0))
-	r.Designs = result.Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "hekaton", SessionsOnly: true}}
+	r.Designs = append(r.Designs, scorecardtest.SessionsOnly("osic"), scorecardtest.SessionsOnly("hekaton"))
 	sample := func(variants []string, rounds int) (rows []result.Row) {
 		for _, d := range designs {
 			if row := scorecardtest.Row(d.Name, "tpc-b", 2, rounds, d.Store); slices.Contains(variants, d.Name) {
@@ -42,7 +42,7 @@ func contest(changed speeds, noise float64, seed uint64) *result.Run {
 		}
 		return rows
 	}
-	r.RanksByStore, r.Store = true, sample(r.Variants(), 6)
+	r.Store = sample(r.Variants(), 6)
 	r.Final = sample(verdict.Finalists(r), 25)
 	return r
 }
@@ -74,16 +74,6 @@ func TestStoreDecides(t *testing.T) {
 		if finalists != c.finalists || !strings.HasPrefix(text, c.opening) || !strings.Contains(text, c.second) {
 			t.Errorf("want %+v, got %s and\n%s", c, finalists, text)
 		}
-	}
-}
-
-func TestStoredRunKeepsItsVerdict(t *testing.T) {
-	r := contest(nil, 0, 0)
-	for i := range r.Store {
-		r.Store[i].Slices = slices.Repeat(r.Store[i].Slices, 2) // enough without a final
-	}
-	if r.RanksByStore, r.Final = false, nil; !strings.HasPrefix(flatText(r), "Choose sharded: ") {
-		t.Error(flatText(r))
 	}
 }
 
@@ -130,7 +120,7 @@ func TestNoisyContests(t *testing.T) {
 		if slices.Equal(v.Choice.Chosen, []string{"epoch"}) {
 			chosen++
 		}
-		r.Facts = &result.RunFacts{Baseline: "hekaton"}
+		r.Facts = result.RunFacts{Baseline: "hekaton"}
 		if f := verdict.Decide(r).Line("epoch").Speedup; f.Lo <= 0.97 && 0.97 <= f.Hi {
 			covered++
 		}
@@ -171,11 +161,8 @@ func TestUnequalRowLeavesItsColumn(t *testing.T) {
 	for _, variant := range r.Variants() {
 		r.Rows = append(r.Rows, scorecardtest.Row(variant, "session-horizon", 2, 13, 1+speeds{"hekaton": 7}[variant]))
 	}
-	for byStore, want := range map[bool]float64{false: 4, true: 2} {
-		r.RanksByStore = byStore
-		if got := verdict.Decide(r).Line("hekaton").Columns[verdict.Sessions].Median; math.Abs(got-want) > 1e-9 {
-			t.Errorf("with RanksByStore %v, the column has %v, want %v", byStore, got, want)
-		}
+	if got := verdict.Decide(r).Line("hekaton").Columns[verdict.Sessions].Median; math.Abs(got-2) > 1e-9 {
+		t.Errorf("the column has %v, want 2", got)
 	}
 }
 

@@ -23,7 +23,7 @@ var refusals = map[string]string{
 func Headline(v *verdict.Verdict) string {
 	if v.Focus() == nil {
 		s := v.Columns[verdict.Store]
-		return "Choose by the value of " + and(strings.Split(v.Run.About().Swept, ",")) +
+		return "Choose by the value of " + and(strings.Split(v.Run.Facts.Swept, ",")) +
 			when(v.Timestamps, ", among the designs for rows with commit timestamps and no xids") +
 			" (measured with " + Threads(s, "worker") + " on " + format.Plural(s.CPUs, "CPU") + ")."
 	}

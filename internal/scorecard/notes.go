@@ -14,7 +14,7 @@ import (
 
 // Warnings returns everything about this run that limits its verdict or its short table. Every output has them all.
 func Warnings(v *verdict.Verdict) []string {
-	r, named, variants := v.Run, v.Run.About().Baseline, verdict.Names(v.Lines)
+	r, named, variants := v.Run, v.Run.Facts.Baseline, verdict.Names(v.Lines)
 	// about returns a sentence that has the selected variants in place of its %s.
 	about := func(selected func(*verdict.Line) bool, sentence string) string {
 		list := those(v, selected)
@@ -23,7 +23,7 @@ func Warnings(v *verdict.Verdict) []string {
 	}
 	basis, cases := v.Choice.Basis, slices.Concat(v.Scope.Cases, v.Named)
 	list := []string{
-		about(func(l *verdict.Line) bool { return slices.Contains(r.About().Excluded, l.Variant) },
+		about(func(l *verdict.Line) bool { return slices.Contains(r.Facts.Excluded, l.Variant) },
 			"The violation of %s is from another file, such as that of explore -save; see the folder's report."),
 		when(named != "" && named != v.Baseline && v.Baseline != "",
 			named+" has no figures, so the baseline is "+v.Baseline+"."),
@@ -44,7 +44,7 @@ func Warnings(v *verdict.Verdict) []string {
 				"raise its limits, or stop other programs."),
 		about(func(l *verdict.Line) bool { return l.Health() == verdict.Undecided && !l.Endurance.Limited },
 			"Growth and stalls are undecided for %s; give a longer -endure, such as 1m."),
-		when(r.Scorecard && v.Rule >= verdict.ByStore && len(basis) > 0 && !slices.Contains(basis, verdict.Store),
+		when(r.Scorecard && len(basis) > 0 && !slices.Contains(basis, verdict.Store),
 			"The ranking uses microbenchmarks, because "+cmp.Or(when(v.Columns[verdict.Store].Cases == nil,
 				"this run has no figures from the store."), "not every variant ran in the store.")),
 	}
@@ -52,7 +52,7 @@ func Warnings(v *verdict.Verdict) []string {
 		lacks := strings.Join(lacks(r, l), ", ")
 		list = append(list, when(lacks != "", l.Variant+" lacks "+lacks+", so it skips that work."))
 	}
-	shared := func(row *result.Row) bool { return !row.About().Kind.OnStore() && rank.Oversubscribed(r, row.Threads) }
+	shared := func(row *result.Row) bool { return !row.Facts.Kind.OnStore() && rank.Oversubscribed(r, row.Threads) }
 	list = append(list,
 		when(slices.ContainsFunc(cases, gcOff), "The Go GC was off, which favours variants that allocate."),
 		when(slices.ContainsFunc(v.Named, func(row *result.Row) bool { return rank.Unequal(r, row) }),
@@ -84,7 +84,7 @@ func gcOff(row *result.Row) bool { return row.GC == "off" }
 
 // NoFinalist returns a warning if the baseline that the user has named for r was not in its final.
 func NoFinalist(r *result.Run) []string {
-	named := r.About().Baseline
+	named := r.Facts.Baseline
 	m := rank.New(verdict.FinalCases(r))
 	if m != nil && m.Baseline != named && slices.Contains(r.StoreRun().Variants(), named) {
 		return []string{named + " was no finalist, so the final and the curve over work are over " + m.Baseline +
@@ -137,7 +137,7 @@ func Limits(v *verdict.Verdict) (limits []string) {
 			and(distinct(s.Cases, workloadOf(v))) + " on " + Threads(s, "worker") + "."}, values(v),
 			[]string{CPULimit(s.CPUs)})
 	}
-	reduced := func(row *result.Row) bool { return row.About().Reduces != "" }
+	reduced := func(row *result.Row) bool { return row.Facts.Reduces != "" }
 	return present(slices.Concat(limits, []string{rank.MissingFeatures(r, variants, false)},
 		CheckNotes(r.Checks), r.Designs.ModelNote(variants), []string{
 			when(slices.ContainsFunc(v.Columns[verdict.Trace].Cases, reduced),

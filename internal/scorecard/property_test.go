@@ -197,7 +197,6 @@ func TestNeitherBaselineNorStorageChangesAChoice(t *testing.T) {
 		}
 		for _, l := range v.Lines[len(v.Lines)/2:] { // the first ones are the default baseline
 			other := *r
-			other.Facts = new(*r.Facts)
 			if other.Facts.Baseline = l.Variant; !reflect.DeepEqual(verdict.Decide(&other).Choices, v.Choices) {
 				t.Errorf("over %s the choices are %v, not %v", l.Variant, verdict.Decide(&other).Choices, v.Choices)
 			}

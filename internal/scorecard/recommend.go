@@ -38,7 +38,7 @@ func Recommendation(v *verdict.Verdict) []string {
 // reliability names what casts doubt on the headline's figure.
 func reliability(v *verdict.Verdict) string {
 	doubt := v.Gain != nil && v.Gain.Unreliable
-	if v.Run.Busy && (doubt || !v.Run.About().MarksLoad) {
+	if v.Run.Busy && (doubt || !v.Run.Facts.MarksLoad) {
 		return "These figures are unreliable, because the machine was busy."
 	}
 	return when(doubt, "These figures are unreliable, because threads often waited for a CPU.")

@@ -24,8 +24,6 @@ func TestADesignWithoutTheStoreLeavesTheOthersTheirFinal(t *testing.T) {
 	r.Designs = append(r.Designs, result.Design{Variant: "mine", Source: "hash"})
 	r.Rows = rows("short 2 rwmutex=1 sharded=2 epoch=6 mine=4; a 2 rwmutex=1 sharded=1 epoch=6 mine=6")
 	r.Work = storeRows("ycsb-a/work=20us 2 rwmutex=1 sharded=1.2 epoch=1.1")
-	says(t, flatText(r), "Choose epoch: |not every variant ran in the store|!1.10× (±0%) with 20 µs") // in 0.7.0
-	r.Facts.StoreFirst = true
 	says(t, flatText(r), "Choose sharded: it has 3.00×|1.20× (±0%) with 20 µs|There is no speed-up for mine|"+
 		"sharded has 0.50× (±0%) the throughput of mine when measured with sessions.")
 	r.Facts.Baseline = "mine"

@@ -127,7 +127,7 @@ func Threads(s verdict.Scope, noun string) string {
 // workloadOf names the family of a case. A mix of the user's in the store keeps its parameters.
 func workloadOf(v *verdict.Verdict) func(*result.Row) string {
 	return func(row *result.Row) string {
-		if v.OwnMix && row.About().Kind.OnStore() {
+		if v.OwnMix && row.Facts.Kind.OnStore() {
 			return row.FullName()
 		}
 		return row.Workload

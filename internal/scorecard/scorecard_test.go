@@ -22,8 +22,8 @@ func TestText(t *testing.T) {
 		want, not []string
 	}{
 		"a winner": {func(*result.Run) {}, []string{
-			"epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0% 12 µs 1.3 s 5.0 MiB steady", "Choose epoch: ", "xbench explore",
-			"it has 2.62× the throughput of rwmutex in the mean", "1.20× the throughput of sharded (tpc-b, 2 workers)",
+			"epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0% - 5 MiB 5.0M steady", "Choose epoch: ", "xbench explore",
+			"it has 1.50× the throughput of rwmutex on 2 CPUs", "1.20× the throughput of sharded (tpc-b, 2 workers)",
 		}, []string{"busy", "Not recommended"}},
 		"growth": {func(r *result.Run) { r.Endurance[epoch].Grows, r.Endurance[epoch].BytesPerTxn = true, 16.2 },
 			[]string{"Choose sharded", "epoch grows by 16 bytes per transaction"}, nil},
@@ -34,7 +34,7 @@ func TestText(t *testing.T) {
 			[]string{"Choose sharded", "epoch violates"}, nil},
 		"a failed baseline": {func(r *result.Run) { r.Endurance[0].Violation = "panic" }, []string{"over sharded", "epoch 0 in 250k 2.00±0%"}, nil},
 		"a vacuous check":   {func(r *result.Run) { r.Checks[epoch].Vacuous = true }, []string{"epoch vacuous", "check of epoch was vacuous"}, nil},
-		"a short run":       {func(r *result.Run) { r.Endurance[epoch].Short = true }, []string{"MiB undecided", "longer -endure"}, nil},
+		"a short run":       {func(r *result.Run) { r.Endurance[epoch].Short = true }, []string{"5.0M undecided", "longer -endure"}, nil},
 		"an interruption":   {func(r *result.Run) { r.Partial, r.Concluded, r.Rows = true, false, nil }, []string{"-resume"}, []string{"Choose"}},
 		"no stages": {func(r *result.Run) { r.Stages = result.Stages{Scorecard: true} },
 			[]string{"did not check", "did not look for growth", "alone and on the trace"}, []string{"steady", "No violation"}},
@@ -48,13 +48,13 @@ func TestText(t *testing.T) {
 			for i := range r.Store {
 				r.Store[i].Slices = r.Store[i].Slices[:2]
 			}
-		}, []string{"epoch leads", "1.50 12 µs"}, []string{"Choose", "At worst"}},
+		}, []string{"epoch leads", "1.50 - 5 MiB"}, []string{"Choose", "At worst"}},
 		"a leader that is no epoch variant": {func(r *result.Run) {
 			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "mine", Alone: 8, Trace: 3, Store: 3})...)
-		}, []string{"Choose mine", "mine 4.16±0%"}, nil},
+		}, []string{"Choose mine", "mine 3.00±0%"}, nil},
 		"a tie": {func(r *result.Run) {
 			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 3.9, Trace: 3, Store: 1.5})...)
-		}, []string{"Choose epoch or epoch-tsc: epoch has", "epoch and epoch-tsc tie."}, nil},
+		}, []string{"Choose epoch: it has", "epoch stands for its variants."}, nil},
 	} {
 		r := scorecardtest.Run(scorecardtest.Three()...)
 		c.edit(r)
@@ -99,7 +99,7 @@ func TestNoWarningIsDropped(t *testing.T) {
 func withSessions(rivalSpeed float64) *result.Run {
 	designs := append(scorecardtest.Ten()[:9], scorecardtest.Design{Name: "osic", Store: 1}, scorecardtest.Design{Name: "hekaton", Store: rivalSpeed})
 	r := scorecardtest.Run(designs...)
-	r.Designs = result.Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "hekaton", SessionsOnly: true}}
+	r.Designs = append(r.Designs, scorecardtest.SessionsOnly("osic"), scorecardtest.SessionsOnly("hekaton"))
 	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return r.Designs.SessionsOnly(row.Variant) })
 	for _, d := range designs {
 		r.Rows = append(r.Rows, scorecardtest.Row(d.Name, "session-txn", 2, 13, d.Store))
@@ -111,10 +111,9 @@ func TestSessionsOnly(t *testing.T) {
 	const others = "osic and hekaton cannot do Status"
 	for speed, want := range map[float64][]string{
 		3: {"hekaton 0 in 250k - - 3.00±0% 3.00±0%", "epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0%", others,
-			"Choose hekaton: it has 3.00× the throughput of rwmutex when measured with sessions and in the store",
-			"(3.00× in the store).",
+			"Choose hekaton: it has 3.00× the throughput of rwmutex on 2 CPUs",
 			"If you need one of these, choose epoch."},
-		1: {"Choose epoch: it has 1.50× the throughput of rwmutex when measured", "1.20× the throughput of sharded", others},
+		1: {"Choose epoch: it has 1.50× the throughput of rwmutex on 2 CPUs", "1.20× the throughput of sharded", others},
 	} {
 		says(t, flatText(withSessions(speed)), strings.Join(want, "|"))
 	}

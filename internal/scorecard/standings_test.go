@@ -7,6 +7,7 @@ import (
 
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
+	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
 )
 
@@ -34,7 +35,6 @@ func TestFolding(t *testing.T) {
 	}{
 		"by default":   {func(*result.Run) {}, "epoch* engine* rwmutex"},
 		"selected":     {func(r *result.Run) { r.Facts.OwnVariants = true }, unfolded},
-		"in 0.6.0":     {func(r *result.Run) { r.Command = []string{"xbench", "run", "-variant=x"} }, unfolded},
 		"the baseline": {func(r *result.Run) { r.Facts.Baseline = "epoch-tsc" }, unfolded},
 		"the user's":   {func(r *result.Run) { r.Designs[0].Source = "hash" }, "epoch* epoch-tsc* engine* rwmutex"},
 		"vacuous":      {func(r *result.Run) { r.Checks = []result.Check{{Variant: "epoch-tsc"}} }, unfolded},
@@ -199,9 +199,13 @@ func TestDefaultOutputIsShort(t *testing.T) {
 		r.Rows[0].Slices[i].Contamination.CoRun = 0.4 // the baseline's threads park
 	}
 	r.Caveats = []string{"Pinning slows rwmutex (1.6× on read-mostly); compare with -pinned=false -gc=ballast."}
-	r.Designs = append(result.Designs{{Variant: "osic", SessionsOnly: true, Models: "OSIC"}}, r.Designs...)
+	r.Designs = append(result.Designs{scorecardtest.SessionsOnly("osic")}, r.Designs...)
+	r.Designs[0].Models = "OSIC"
+	for _, variant := range []string{"epoch-recycle", "epoch-ordered"} {
+		r.Designs = append(r.Designs, result.Design{Variant: variant, Facts: scorecardtest.EpochTSC.Facts})
+	}
 	r.Designs[slices.IndexFunc(r.Designs, func(d result.Design) bool { return d.Variant == "pipeline" })].Facts.Lacks =
-		r.AboutVariant("osic").Lacks
+		r.Designs.Of("osic").Facts.Lacks
 	r.Designs = append(r.Designs, result.Design{Variant: "procarray", Models: "PostgreSQL"})
 	for _, v := range r.StoreRun().Variants() {
 		r.Checks, r.Endurance = append(r.Checks, result.Check{Variant: v, Operations: 1}),

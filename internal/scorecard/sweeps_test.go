@@ -75,7 +75,7 @@ func TestSweepsUseTheRecordedDefaults(t *testing.T) {
 // The rival is the best other design in the mean, although it is not in each case. It must have run all cases.
 func TestSweepHasOneRival(t *testing.T) {
 	r := namedRun("ycsb-a/ops=4 2 rwmutex=1 a=2 b=8 epoch=8 epoch-tsc=8; ycsb-a/ops=16 2 rwmutex=1.5 a=1 epoch=2 epoch-tsc=2")
-	for _, r.RanksByStore = range []bool{true, false} { // with a choice, and without
+	for _, r.Facts.Paced = range []bool{false, true} { // with a choice, and without
 		const want = "ycsb-a/2@4 1.00 0.50 a; ycsb-a/2@16 1.00 1.50 a | ycsb-a/2@4 8.00 4.00 a; ycsb-a/2@16 1.33 2.00 a"
 		if got := outline(sweeps(r), "rwmutex") + " | " + outline(sweeps(r), "epoch"); got != want {
 			t.Error(got)

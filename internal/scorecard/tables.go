@@ -73,7 +73,7 @@ func ShortTable(v *verdict.Verdict) *Table {
 		stands := slices.ContainsFunc(v.Lines, func(l *verdict.Line) bool {
 			return l.Folded && l.Family == head.Variant
 		})
-		t.Legend = sentences(t.Legend, when(stands && v.Run.About().Shown == nil, head.Variant+" stands for its variants."))
+		t.Legend = sentences(t.Legend, when(stands && v.Run.Facts.Shown == nil, head.Variant+" stands for its variants."))
 	}
 	t.add("variant", func(l *verdict.Line) string { return format.Line(l.Variant) + when(isModel(v, l), "†") })
 	if v.Reader != nil {
@@ -124,7 +124,7 @@ func Caption(v *verdict.Verdict) string {
 	return text
 }
 
-// settings returns the columns of speed-ups. Runs of older releases have no sessions.
+// settings returns the columns of speed-ups. That of the sessions is left out if it is empty.
 func settings(v *verdict.Verdict) []verdict.Setting {
 	return verdict.Only(verdict.Settings, func(s verdict.Setting) bool {
 		return s != verdict.Sessions || v.Columns[s].Cases != nil
@@ -156,48 +156,32 @@ func WholeTable(v *verdict.Verdict) *Table {
 			return text(l.Endurance)
 		})
 	}
-	heap := func(decimals int) func(*result.Endurance) string {
-		return func(e *result.Endurance) string { return format.Fixed(float64(e.PeakHeap)/(1<<20), decimals) + " MiB" }
-	}
-	figures, load := "Heap, lag", "no endurance run"
-	if v.Rule >= verdict.ByStore {
-		t.add("p99", response)
-		endured("heap", heap(0))
-		endured("lag", func(e *result.Endurance) string {
-			return cmp.Or(when(verdict.LagInDoubt(v.Run, e.Variant, true), Missing), lag(e))
-		})
-	} else { // such a run has no response times
-		endured("p99.9", func(e *result.Endurance) string { return latency(e.Latency, 0.999, "") })
-		endured("max", func(e *result.Endurance) string { return duration(e.Latency.Max) })
-		endured("peak heap", heap(1))
-		figures = "Latency, heap"
-	}
+	t.add("p99", response)
+	endured("heap", func(e *result.Endurance) string { return format.Fixed(float64(e.PeakHeap)/(1<<20), 0) + " MiB" })
+	endured("lag", func(e *result.Endurance) string { return cmp.Or(when(e.LagHasGaps, Missing), lag(e)) })
+	load := "no endurance run"
 	t.addStatus("verdict", (*verdict.Line).Health)
 	if e := v.Run.Endurance; len(e) > 0 {
 		length := time.Duration(e[0].Planned * float64(time.Second)).Round(time.Millisecond)
 		load = fmt.Sprintf("%s for %v", format.Plural(e[0].Goroutines, "goroutine"), length)
 	}
-	t.Caption = fmt.Sprintf("%s. %s and verdict: %s.", phrasesOf(settings(v)), figures, load)
+	t.Caption = fmt.Sprintf("%s. Heap, lag and verdict: %s.", phrasesOf(settings(v)), load)
 	return t
-}
-
-func latency(l result.Latency, q float64, mark string) string {
-	ns, ok := l.At(q)
-	return cmp.Or(when(ok, mark+duration(ns)), Missing)
 }
 
 const over = "over" // the variant did not keep up with the clients
 
 func response(l *verdict.Line) string {
 	r := cmp.Or(l.Client, new(verdict.Response))
-	return cmp.Or(when(r.Saturated(), over), latency(r.Latency, 0.99, when(r.Disturbed, "?")))
+	ns, ok := r.Latency.At(0.99)
+	return cmp.Or(when(r.Saturated(), over), when(ok, when(r.Disturbed, "?")+duration(ns)), Missing)
 }
 
 // lag returns the peak of the horizon's lag.
 func lag(e *result.Endurance) string {
 	lag := int64(0)
 	for _, v := range e.Intervals {
-		lag = max(lag, v.HorizonLag)
+		lag = max(lag, v.LagTransactions)
 	}
 	return cmp.Or(when(1000 <= lag && lag < 100_000, format.Fixed(float64(lag)/1000, 0)+"k"), format.Compact(int(lag)))
 }
@@ -220,7 +204,7 @@ func legend(v *verdict.Verdict) string {
 		}
 	}
 	return sentences(append(list, "± or a range: 95 % interval.", clients,
-		cmp.Or(when(v.Rule >= verdict.ByStore, "lag: of the horizon, in transactions."), "p99.9, max: time per transaction."),
+		"lag: of the horizon, in transactions.",
 		when(those(v, func(l *verdict.Line) bool { return response(l) == over }) != nil,
 			over+": overloaded; give a lower -rate."),
 		when(marked, unreliableMark))...)

@@ -87,15 +87,15 @@ func TestEachValueHasAVerdict(t *testing.T) {
 		"At work=20us, choose epoch or rwmutex: epoch has 1.04× (±0%) the throughput of rwmutex when|"+
 		"At work=1ms, choose rwmutex: epoch has 0.50× (±0%) the throughput of rwmutex when"+
 		"|!mean|!At worst|!xids|!Longer transactions")
-	says(t, summary.New(r).Text(nil), "!mean")
+	says(t, summary.New(r).Text(), "!mean")
 	r.Scorecard = true
-	if f := verdict.Decide(r).Line("epoch").Columns[verdict.Store]; f != nil || r.StoreRun().About().Swept != "" {
+	if f := verdict.Decide(r).Line("epoch").Columns[verdict.Store]; f != nil || r.StoreRun().Facts.Swept != "" {
 		t.Errorf("the column of the store has a mean: %v", f)
 	}
 
 	stored := ownMixRun(sweep, "")
 	says(t, answer(stored), "Choose epoch: |in the mean of 4 workloads")
-	says(t, summary.New(stored).Text(nil), "geometric mean")
+	says(t, summary.New(stored).Text(), "geometric mean")
 
 	r = ownMixRun("ycsb-a 2 rwmutex=1 epoch=4; tpc-b 2 rwmutex=1 epoch=3; ycsb-a/work=1us 2 rwmutex=1 epoch=2", "work")
 	says(t, answer(r), "At ycsb-a, choose epoch: it has 4.00×|At tpc-b, choose epoch: it has 3.00×|At "+

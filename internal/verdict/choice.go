@@ -7,7 +7,6 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/internal/rank"
 )
 
 // Up to closeLead, a variant is about as fast as another. Beyond clearLead, one disturbed round does not make it so.
@@ -38,7 +37,7 @@ func (d *decider) recommend() {
 	}
 	ch := d.choose(Only(d.Lines, (*Line).hasAllFeatures))
 	lacking := slices.ContainsFunc(d.Lines, func(l *Line) bool { return !l.hasAllFeatures() && !l.Adapted })
-	needless := d.Leader.Adapted || d.Leader.hasAllFeatures() && d.byMargin(d.Choice.Basis)
+	needless := d.Leader.Adapted || d.Leader.hasAllFeatures() && len(d.Choice.Basis) > 0
 	same := slices.Equal(ch.Chosen, d.Choice.Chosen) || ch.Outcome == AllTie && d.Choice.Outcome == AllTie
 	if lacking && !needless && !same {
 		d.Featured = ch
@@ -96,13 +95,12 @@ func (d *decider) candidates(lines []*Line) (candidates []*Line, basis []Setting
 			candidates = some
 		}
 	}
-	if prefer((*Line).hasFigure); d.Rule >= StoreFirst {
-		prefer((*Line).inStore)
-	}
+	prefer((*Line).hasFigure)
+	prefer((*Line).inStore)
 	if !slices.Contains(d.shared(candidates), Store) {
 		prefer(d.ranNamed) // the user's workloads count, even if another variant cannot run them
 	}
-	if basis = d.shared(candidates); d.byStore(basis) {
+	if basis = d.shared(candidates); byStore(basis) {
 		basis = []Setting{Store}
 	}
 	return candidates, basis
@@ -116,20 +114,12 @@ func (d *decider) shared(lines []*Line) []Setting {
 // ranNamed reports whether l has a figure in each setting in which the user has named a workload.
 func (d *decider) ranNamed(l *Line) bool {
 	return !slices.ContainsFunc(d.Named, func(row *result.Row) bool {
-		s := settingOf[row.About().Kind]
+		s := settingOf[row.Facts.Kind]
 		return len(d.cases[s]) > 0 && !l.has(s)
 	})
 }
 
-func (d *decider) byStore(basis []Setting) bool {
-	return d.Rule >= ByStore && slices.Contains(basis, Store)
-}
-
-// byMargin reports whether a candidate loses only if the whole interval lies beyond the margin, and whether features
-// break a tie.
-func (d *decider) byMargin(basis []Setting) bool {
-	return d.byStore(basis) || d.Rule >= OneRule && len(basis) > 0
-}
+func byStore(basis []Setting) bool { return slices.Contains(basis, Store) }
 
 // Confidence returns that of each comparison with the leader of so many candidates. The truly fastest one loses
 // only if another beats it by chance, and these one-sided tests share an error rate of 5 %.
@@ -151,11 +141,8 @@ func (d *decider) byRule(lines []*Line) result.Choice {
 	case len(basis) == 0:
 		return result.Choice{Outcome: NothingShared}
 	}
-	all, beats := len(candidates), rank.Series.Outruns
-	if !d.byMargin(basis) {
-		beats = rank.Series.Beats
-	}
-	if finalists := Only(candidates, (*Line).InFinal); len(finalists) > 1 && d.byStore(basis) {
+	all := len(candidates)
+	if finalists := Only(candidates, (*Line).InFinal); len(finalists) > 1 && byStore(basis) {
 		candidates = finalists
 	}
 	confidence, ranked := Confidence(len(candidates)), d.fastestFirst(candidates, basis)
@@ -163,17 +150,15 @@ func (d *decider) byRule(lines []*Line) result.Choice {
 	tied := Only(ranked, func(l *Line) bool {
 		a, b, _ := d.pair(ranked[0], l, basis)
 		ch.Rounds = min(ch.Rounds, len(b.Rates))
-		return !beats(a.Rates, b.Rates, confidence)
+		return !a.Rates.Outruns(b.Rates, confidence)
 	})
 	ch.Ranked, ch.Tied, ch.Chosen = Names(ranked), Names(tied), Names(tied)
 	if ch.Rounds < ch.Needed {
 		ch.Outcome = FewSamples
 		return ch
 	}
-	if d.byMargin(basis) {
-		ch.Chosen = Names(d.preferred(tied, basis))
-	}
-	if len(ch.Chosen) == all && (all == len(lines) || !d.facts.Named) {
+	ch.Chosen = Names(d.preferred(tied, basis))
+	if len(ch.Chosen) == all && (all == len(lines) || !d.Run.Facts.Named) {
 		ch.Outcome = AllTie
 	}
 	return ch
@@ -182,13 +167,13 @@ func (d *decider) byRule(lines []*Line) result.Choice {
 // anchored reports whether the store is ranked by the variants' ratios to each other, which its column then follows.
 // Everything else is ranked by the speed-ups that a matrix shows.
 func (d *decider) anchored(basis []Setting) bool {
-	return d.byStore(basis) && !(d.OwnMix && d.facts.Named)
+	return byStore(basis) && !(d.OwnMix && d.Run.Facts.Named)
 }
 
 // ahead returns the ratio by which l is ranked against other. Medians of ratios are not transitive, so the speed-ups
 // are over the default baseline, whichever one the user has named.
 func (d *decider) ahead(l, other *Line, basis []Setting) float64 {
-	if d.Rule >= OneRule && !d.anchored(basis) {
+	if !d.anchored(basis) {
 		defaults := append([]*Line{d.Line(result.Baseline)}, d.Lines...)
 		reference := first(defaults, func(l *Line) bool { return l.has(basis...) })
 		return d.ratio(l, reference, basis...).Median / d.ratio(other, reference, basis...).Median

@@ -11,8 +11,7 @@ import (
 	"xidlab/internal/rank"
 )
 
-// Decide returns the verdict of r. It returns nil if r ranks nothing, or if an older release has ranked it by the rule
-// of package summary.
+// Decide returns the verdict of r. It returns nil if r ranks nothing, as a run with -costs or -pace does.
 func Decide(r *result.Run) *Verdict { return decide(r, "") }
 
 // decide also serves each value of a parameter, which at names.
@@ -31,6 +30,7 @@ func decide(r *result.Run, at string) *Verdict {
 	d.compareGarbage()
 	d.compareModes()
 	d.readCommitTimes()
+	d.readStoreStage()
 	d.ManyCores = d.openQuestion()
 	return d.Verdict
 }
@@ -82,8 +82,8 @@ func Variants(r *result.Run) (names []string) {
 // Excluding returns a copy of r with these variants as its [result.RunFacts.Excluded], except for those whose
 // violation r itself has found.
 func Excluding(r *result.Run, variants []string) *result.Run {
-	marked, facts, own := *r, r.About(), Violations(r)
-	marked.Facts, facts.Excluded = &facts, Only(variants, func(variant string) bool {
+	marked, own := *r, Violations(r)
+	marked.Facts.Excluded = Only(variants, func(variant string) bool {
 		return !slices.ContainsFunc(own, func(v Violation) bool { return v.Variant == variant })
 	})
 	return &marked
@@ -93,7 +93,6 @@ func Excluding(r *result.Run, variants []string) *result.Run {
 type decider struct {
 	*Verdict
 	at    string
-	facts result.RunFacts
 	all   []rank.Case // of the workloads, at every thread count
 	cases map[Setting][]rank.Case
 	final []rank.Case // see final.go
@@ -108,13 +107,14 @@ var settingOf = map[result.Kind]Setting{
 
 // read gives each variant of r a line with its samples.
 func read(r *result.Run, at string) *decider {
-	if !r.Scorecard && !r.RanksByStore {
+	if r.Facts.Costs || r.Facts.Paced {
 		return nil
 	}
 	failed := r.Failed()
-	d := &decider{Verdict: &Verdict{Run: r.Without(failed), Rule: ruleOf(r)}, at: at, facts: r.About()}
+	d := &decider{Verdict: &Verdict{Run: r.Without(failed)}, at: at}
 	for _, variant := range Variants(r) {
-		facts := r.AboutVariant(variant)
+		facts := r.Designs.Of(variant).Facts
+		facts.Family = r.Designs.Family(variant)
 		d.Lines = append(d.Lines, &Line{Variant: variant, DesignFacts: facts, means: map[Setting]rank.Entry{},
 			Failed: slices.Contains(failed, variant), Users: facts.Adapted || r.Designs.Of(variant).Source != ""})
 	}
@@ -137,29 +137,17 @@ func read(r *result.Run, at string) *decider {
 	return d
 }
 
-func ruleOf(r *result.Run) Rule {
-	switch facts := r.About(); {
-	case !r.RanksByStore:
-		return ByColumns
-	case facts.StoreFirst:
-		return StoreFirst
-	case facts.OneRule:
-		return OneRule
-	}
-	return ByStore
-}
-
 // collect sorts the cases into the settings. The means of a setting must be comparable, so
 // Alone and Sessions have only the cases that all of their variants ran. A variant that ran none is not among these.
 func (d *decider) collect() {
 	d.cases = map[Setting][]rank.Case{}
 	if m := rank.New(d.Run); m != nil {
-		counts := func(b rank.Case) bool { return d.facts.Named || d.Rule == ByColumns || !rank.Unequal(d.Run, b.Row) }
+		counts := func(b rank.Case) bool { return d.Run.Facts.Named || !rank.Unequal(d.Run, b.Row) }
 		d.defaultBaseline = m.Default
 		d.Baseline, d.all = m.Baseline, Only(measured(m.Cases(m.Threads...)), counts)
 		for _, b := range Only(measured(rank.WithoutFullTraces(m.Highest())), counts) {
-			s := settingOf[b.Row.About().Kind]
-			if d.cases[s] = append(d.cases[s], b); d.facts.Named {
+			s := settingOf[b.Row.Facts.Kind]
+			if d.cases[s] = append(d.cases[s], b); d.Run.Facts.Named {
 				d.Named = append(d.Named, b.Row)
 			}
 		}
@@ -168,10 +156,10 @@ func (d *decider) collect() {
 			d.cases[s] = Only(d.cases[s], func(b rank.Case) bool { return len(b.Entries) >= len(ran) })
 		}
 	}
-	d.OwnMix = len(d.cases[Store]) > 0 && d.Rule >= ByStore
+	d.OwnMix = len(d.cases[Store]) > 0
 	if m := rank.New(d.Run.StoreRun()); m != nil && !d.OwnMix {
 		d.defaultBaseline = cmp.Or(d.defaultBaseline, m.Default)
-		if d.cases[Store] = measured(m.Cases(m.Ends()...)); d.Baseline == "" || m.Baseline == d.facts.Baseline {
+		if d.cases[Store] = measured(m.Cases(m.Ends()...)); d.Baseline == "" || m.Baseline == d.Run.Facts.Baseline {
 			d.Baseline = m.Baseline
 		}
 	}

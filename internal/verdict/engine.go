@@ -58,7 +58,7 @@ func (d *decider) openQuestion() *OpenQuestion {
 	if !d.WorkTies && (d.Choice.Outcome == FewSamples || !base.Tied || !d.Challenger.Tied) {
 		return nil
 	}
-	q := &OpenQuestion{f.Over, f.Of, time.Duration(f.Most(oltp.WorkKey)), 0, d.facts.Named && !allWrite(f.Cases)}
+	q := &OpenQuestion{f.Over, f.Of, time.Duration(f.Most(oltp.WorkKey)), 0, d.Run.Facts.Named && !allWrite(f.Cases)}
 	if q.Work == 0 {
 		q.Work = TypicalWork
 		return q
@@ -81,7 +81,7 @@ func allWrite(cases []*result.Row) bool {
 		name, _ := completeCase(row)
 		_, text := parameter.Cut(name, "reads")
 		reads, _ := parameter.Number(text)
-		kind := row.About().Kind
+		kind := row.Facts.Kind
 		return reads > mostReads || !kind.OnStore() && kind != result.KindSessions
 	})
 }

@@ -39,7 +39,7 @@ func (d *decider) mean(l *Line, settings []Setting) (mean rank.Entry) {
 		for _, b := range d.cases[s] {
 			families[b.Row.Workload] = true
 		}
-		if parts = append(parts, l.means[s].Rates); d.facts.Named && len(families) > 1 {
+		if parts = append(parts, l.means[s].Rates); d.Run.Facts.Named && len(families) > 1 {
 			parts = append(parts, slices.Repeat([]rank.Series{l.means[s].Rates}, len(families)-1)...)
 		}
 		mean.Unreliable = mean.Unreliable || l.means[s].Unreliable
@@ -79,7 +79,7 @@ func inCase(r *result.Run, b rank.Case, of, over string) *Figure {
 
 func scopeOf(r *result.Run, cases ...rank.Case) (s Scope) {
 	for _, b := range cases {
-		s.Settings = slices.Compact(append(s.Settings, settingOf[b.Row.About().Kind]))
+		s.Settings = slices.Compact(append(s.Settings, settingOf[b.Row.Facts.Kind]))
 		s.Cases, s.CPUs = append(s.Cases, b.Row), max(s.CPUs, BusyCPUs(r, b.Row.Threads))
 	}
 	return s
@@ -125,7 +125,7 @@ func (d *decider) tabulate() {
 		l.Wins = l == d.Leader || d.Choice.Outcome == Decided && slices.Contains(d.Choice.Chosen, l.Variant)
 		standsOut := l.Wins && d.Choice.Outcome != AllTie
 		l.Tied, l.Marked, l.Folded = slices.Contains(d.Choice.Tied, l.Variant), standsOut || l.Users, d.folds(l)
-		if selected := d.facts.Shown != nil; (selected || !l.Folded) && !Hidden(d.Run, l.Variant) {
+		if selected := d.Run.Facts.Shown != nil; (selected || !l.Folded) && !Hidden(d.Run, l.Variant) {
 			d.Standings = append(d.Standings, l)
 		}
 	}
@@ -141,7 +141,7 @@ func (d *decider) folds(l *Line) bool {
 	head := l.defaultAmong(d.Lines)
 	represented := head != nil && head.Eligible()
 	// The variants of one design are the question if the user has selected them, or if no other design has run.
-	inQuestion := d.facts.OwnVariants || first(d.Lines, func(other *Line) bool { return other.Family != l.Family }) == nil
+	inQuestion := d.Run.Facts.OwnVariants || first(d.Lines, func(other *Line) bool { return other.Family != l.Family }) == nil
 	quoted := l.Users || l.Variant == d.Baseline || l.Wins
 	doubtful := !l.Eligible() || l.Checked() == Vacuous
 	return represented && !inQuestion && !quoted && !doubtful
@@ -179,7 +179,7 @@ func (d *decider) quote() {
 		return nil
 	}
 	own := first(d.Lines, func(l *Line) bool { return l.Users && l.hasFigure() })
-	if own != nil && d.facts.Baseline == "" && own.Variant != d.Baseline {
+	if own != nil && d.Run.Facts.Baseline == "" && own.Variant != d.Baseline {
 		d.Own = own
 	}
 	if d.Challenger != nil {

@@ -32,7 +32,7 @@ const smallField = 4 // this many candidates all enter the final
 // its design's default to be among them.
 func (d *decider) contenders() []*Line {
 	all, basis := d.candidates(d.Lines)
-	if len(all) < 2 || !d.byStore(basis) {
+	if len(all) < 2 || !byStore(basis) {
 		return nil
 	}
 	if len(all) <= smallField {
@@ -49,9 +49,7 @@ func (d *decider) contenders() []*Line {
 	}
 	fields := [][]*Line{ranked, Only(ranked, d.hasPlainCalls)}
 	fields = append(fields, Only(ranked, (*Line).hasTimestamps), Only(ranked, (*Line).isUsersEngine))
-	if d.Rule >= OneRule {
-		fields = append(fields, Only(ranked, (*Line).hasAllFeatures))
-	}
+	fields = append(fields, Only(ranked, (*Line).hasAllFeatures))
 	for _, field := range fields {
 		contenders = append(contenders, Only(field, func(l *Line) bool {
 			lead := d.ratio(field[0], l, Store).Median

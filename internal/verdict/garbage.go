@@ -18,7 +18,7 @@ const leastBytes, LeastPauses = 1, 0.001
 // compareGarbage sets Garbage if the two variants of the gain differ clearly. A default run has no room for that, and
 // its report has plots instead.
 func (d *decider) compareGarbage() {
-	if d.Gain == nil || !d.facts.Named {
+	if d.Gain == nil || !d.Run.Facts.Named {
 		return
 	}
 	var both [2]Garbage

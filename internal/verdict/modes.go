@@ -33,7 +33,7 @@ func (c ModeChange) Slight() bool { return !c.Short() && furtherSamples(c.Summar
 // compareModes gives a run of one variant something to compare. Each change is between two modes that differ in one
 // way, so that it has one cause. The effects of pinning come first.
 func (d *decider) compareModes() {
-	if d.Choice.Outcome != OneMeasured || !d.facts.Named || d.facts.Swept != "" {
+	if d.Choice.Outcome != OneMeasured || !d.Run.Facts.Named || d.Run.Facts.Swept != "" {
 		return
 	}
 	var cases []rank.Case

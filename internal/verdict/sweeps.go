@@ -186,13 +186,13 @@ func namedKeys(r *result.Run, ofVariant bool) (keys []string) {
 // VariantSpecs returns the parameters of a variant, with the defaults that they had in r.
 func VariantSpecs(r *result.Run, variant string) []parameter.Spec {
 	specs := parameter.OfVariant(parameter.Base(variant), r.Procs())
-	return parameter.Recorded(specs, r.AboutVariant(variant).Defaults)
+	return parameter.Recorded(specs, r.Designs.Of(variant).Facts.Defaults)
 }
 
 // WorkloadSpecs does the same for the workload of a row.
 func WorkloadSpecs(row *result.Row) []parameter.Spec {
 	load, _ := oltp.Find(row.Workload)
-	if facts := row.About(); load != nil && facts.Kind == result.KindStore {
+	if facts := row.Facts; load != nil && facts.Kind == result.KindStore {
 		return parameter.Recorded(load.Parameters(), facts.Defaults)
 	}
 	return nil

@@ -23,11 +23,7 @@ func (d *decider) judgeTies() {
 	}
 	if factor > 0 {
 		d.CannotTell = d.CannotTell || d.Choice.Outcome == AllTie
-		took := d.Run.Finished.Sub(d.Run.Started).Seconds() // an older run has no planned duration
-		for _, e := range d.Run.Endurance {
-			took -= e.Seconds
-		}
-		seconds := cmp.Or(d.facts.Duration, max(took, 10))
+		seconds := cmp.Or(d.Run.Facts.Duration, 10)
 		d.Repeat = &Repeat{int(math.Ceil(factor * seconds / 60)), int(factor * float64(d.Choice.Rounds))}
 	}
 }

@@ -16,7 +16,7 @@ const TypicalWork = 20 * time.Microsecond
 
 // decideValues gives each value of a parameter its own verdict, because a mean over the values describes no engine.
 func (d *decider) decideValues() {
-	all, keys, facts := d.Run.Work, []string{oltp.WorkKey}, d.facts
+	all, keys, facts := d.Run.Work, []string{oltp.WorkKey}, d.Run.Facts
 	contest := Only(Only(d.Lines, (*Line).Eligible), (*Line).inStore)
 	if d.Swept = facts.Swept != "" && d.OwnMix && !d.Run.Partial && len(contest) > 1; d.Swept {
 		all, keys = d.Run.Rows, strings.Split(facts.Swept, ",")
@@ -29,7 +29,7 @@ func (d *decider) decideValues() {
 	for _, label := range labels {
 		part := *d.Run
 		part.Stages = result.Stages{Checks: part.Checks, Endurance: part.Endurance, Choices: part.Choices,
-			Busy: part.Busy, Unpinned: part.Unpinned && d.Swept, RanksByStore: true, Facts: &facts}
+			Busy: part.Busy, Unpinned: part.Unpinned && d.Swept, Facts: facts}
 		if part.Rows, part.Store = nil, rows[label]; d.Swept {
 			part.Rows, part.Store = rows[label], nil
 		}

@@ -13,10 +13,9 @@ import (
 // A Verdict is everything that an output may claim about a run. A line or a figure that the run lacks is nil.
 type Verdict struct {
 	Run       *result.Run // without the samples of the variants that violated the contract
-	Rule      Rule
-	Baseline  string  // "" if no variant has samples
-	Lines     []*Line // in the order of the run
-	Standings []*Line // those of the short table, the fastest first
+	Baseline  string      // "" if no variant has samples
+	Lines     []*Line     // in the order of the run
+	Standings []*Line     // those of the short table, the fastest first
 
 	Scope   Scope             // of each Line.Speedup; it is that of the choice if the baseline has run it
 	Columns map[Setting]Scope // of each Line.Columns
@@ -50,6 +49,9 @@ type Verdict struct {
 	WithXids *Figure // of OtherClass over Leader, if Timestamps is set
 	Worst    *Figure // the lowest of Leader over any other design in any case of Choice
 	Outside  *Figure // likewise in the other cases, if that is lower still
+
+	StoreCases []*Figure // each variant over the baseline in each case of the store stage, by ascending workers
+	StoreMeans []*Figure // the geometric means of those, for each number of workers that has several cases
 
 	WorkTies bool // WithWork shows no clear difference
 
@@ -131,16 +133,6 @@ const (
 	Decided, AllTie, FewSamples    = "decided", "all-tie", "few-samples"
 	Incomplete, NothingShared      = "incomplete", "nothing-shared"
 	NoneLeft, OneLeft, OneMeasured = "none-left", "one-left", "one-measured"
-)
-
-// A Rule is the way in which a release ranks its runs. Each one includes the changes of those before it.
-type Rule int
-
-const (
-	ByColumns  Rule = iota // up to 0.4.0, all columns count
-	ByStore                // the store decides if every candidate has run it
-	OneRule                // the store's rule for ties holds for all workloads
-	StoreFirst             // the store decides among the candidates that have run it
 )
 
 // A Status is the result of a check or of an endurance run. It is "" if that stage did not run.

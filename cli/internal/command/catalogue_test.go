@@ -11,7 +11,6 @@ import (
 	"xidlab/harness/compare"
 	"xidlab/harness/evidence"
 	"xidlab/harness/measure/workloads"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
 )
 
@@ -45,12 +44,8 @@ func TestCatalogueInRunAndCompare(t *testing.T) {
 		t.Fatalf("%d lines for %d workloads, %v", len(c.Lines), len(names), err)
 	}
 	for i, row := range r.Measured() {
-		old := *row
-		old.Facts = result.RowFacts{}
-		if name := names[i/2]; row.FullName() != name || c.Lines[i/2].Workload != name ||
-			row.Facts.Kind != old.About().Kind {
-			t.Errorf("%s: the row is %s with the facts %+v, and an older one has %+v", name, row.Name(), row.Facts,
-				old.About())
+		if name := names[i/2]; row.FullName() != name || c.Lines[i/2].Workload != name || row.Facts.Kind == "" {
+			t.Errorf("%s: the row is %s with the facts %+v", name, row.Name(), row.Facts)
 		}
 	}
 }

@@ -118,7 +118,6 @@ func TestNoOutputChangesAFigure(t *testing.T) {
 func TestASelectionKeepsTheVerdict(t *testing.T) {
 	t.Chdir(t.TempDir())
 	r := scorecardtest.Run(scorecardtest.Three()...)
-	r.RanksByStore = true
 	rec, err := result.Create("out", *r)
 	if err != nil {
 		t.Fatal(err)

@@ -108,10 +108,10 @@ func TestWorkInEachCommand(t *testing.T) {
 	}
 	var cases []string
 	for _, row := range loadRun(t, resultFile(t, dir)).Measured() {
-		if _, has := row.Metric("cpu-ns/op"); has != (reported && row.About().Kind == result.KindStore) {
+		if _, has := row.Metric("cpu-ns/op"); has != (reported && row.Facts.Kind == result.KindStore) {
 			t.Errorf("%s has the metrics %v", row.Name(), row.Metrics)
 		}
-		cases = append(cases, fmt.Sprint(row.Variant, " ", row.FullName(), " ", row.About().Kind))
+		cases = append(cases, fmt.Sprint(row.Variant, " ", row.FullName(), " ", row.Facts.Kind))
 	}
 	contains(t, strings.Join(cases, ", "), "epoch session-guarded/work=1us/active=2 sessions")
 }

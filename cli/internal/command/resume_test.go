@@ -47,8 +47,9 @@ func TestRunResume(t *testing.T) {
 		from, to, want string
 		code           int
 	}{
-		"another machine": {`"governor":"` + r.Env.Governor + `"`, `"governor":"other"`, "was started on another machine: governor: other, " + r.Env.Governor + "; start a new run here\n", exit.Environment},
-		"another command": {`"run",`, `"jump",`, "which is not an xbench run command: start a new run\n", exit.Usage},
+		"another machine":  {`"governor":"` + r.Env.Governor + `"`, `"governor":"other"`, "was started on another machine: governor: other, " + r.Env.Governor + "; start a new run here\n", exit.Environment},
+		"an older release": {`"counts_lag":true,`, "", "which measured differently: start a new run\n", exit.Usage},
+		"another command":  {`"run",`, `"jump",`, "which is not an xbench run command: start a new run\n", exit.Usage},
 	} {
 		changed := filepath.Join(t.TempDir(), "run.json")
 		testfile.Write(t, changed, strings.Replace(text, c.from, c.to, 1))

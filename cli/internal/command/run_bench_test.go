@@ -23,7 +23,7 @@ func BenchmarkAA(b *testing.B) {
 			var intervals, covered, ranked float64
 			for _, p := range s.Panels {
 				for _, c := range append(p.Cases, p.Overall) {
-					if len(s.Fastest(c)) > 0 {
+					if slices.ContainsFunc(c.Cells, func(cell summary.Cell) bool { return cell.Fastest }) {
 						ranked++
 					}
 					for _, cell := range c.Cells[1:] {

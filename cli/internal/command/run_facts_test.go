@@ -31,7 +31,7 @@ func TestRunRecordsFacts(t *testing.T) {
 	for variant, want := range map[string]result.DesignFacts{
 		"sharded/shards=4": {Family: "sharded", Defaults: "/shards=2"},
 		"epoch-tsc":        {Family: "epoch", Defaults: "/padding=true"},
-		"osic":             {Family: "osic", Lacks: r.AboutVariant("engine").Lacks},
+		"osic":             {Family: "osic", Lacks: r.Designs.Of("engine").Facts.Lacks},
 		"epoch-mine": {Family: "epoch-mine",
 			Lacks: "core.GroupCommitter,core.KeyReserver,core.Pinner,core.Recoverer,core.Serializer"},
 	} {
@@ -41,7 +41,7 @@ func TestRunRecordsFacts(t *testing.T) {
 	}
 	rows := r.Measured()
 	if store, trace := rows[0].Facts, rows[len(rows)-1].Facts; !strings.Contains(store.Defaults, "/reads=95/") ||
-		trace.Reduces != "pgbench-mixed" || !r.Facts.Named || !r.Facts.OneRule || !r.RanksByStore || r.Scorecard {
+		trace.Reduces != "pgbench-mixed" || !r.Facts.Named || r.Scorecard {
 		t.Errorf("the store has %+v, the trace %+v, and the run %+v", store, trace, r.Facts)
 	}
 }
@@ -61,9 +61,8 @@ func TestResumeByAnotherBuild(t *testing.T) {
 		edit   func(*result.Run)
 		builds int
 	}{
-		"the same build":   {func(*result.Run) {}, 1},
-		"another build":    {func(r *result.Run) { r.Facts.Builds[0] += "0" }, 2},
-		"an older release": {func(r *result.Run) { r.Facts, r.Xbench = nil, "v0.4.0" }, 2},
+		"the same build": {func(*result.Run) {}, 1},
+		"another build":  {func(r *result.Run) { r.Facts.Builds[0] += "0" }, 2},
 	} {
 		dir := t.TempDir()
 		interrupted(t, brief(dir, "-slices", "4", "-workload", "tpc-b/rows=1000", "-variant", "rwmutex,epoch")...)
@@ -75,7 +74,7 @@ func TestResumeByAnotherBuild(t *testing.T) {
 		_, log := succeed(t, "run", "-resume", file)
 		r = loadRun(t, file)
 		if b, mixed := r.Facts.Builds, c.builds > 1; len(b) != c.builds || b[len(b)-1] != build.ID() ||
-			strings.Contains(log, "another build") != mixed || (len(r.Caveats) > 0) != mixed {
+			strings.Contains(log, "Another build") != mixed || (len(r.Caveats) > 0) != mixed {
 			t.Errorf("%s: the builds are %q, the caveats %q, and the log is\n%s", name, b, r.Caveats, log)
 		}
 	}

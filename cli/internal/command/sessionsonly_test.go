@@ -8,7 +8,6 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
 	"xidlab/internal/exit"
-	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 	"xidlab/variants/hekaton"
 )
@@ -41,16 +40,6 @@ func TestRunWithSessionsOnly(t *testing.T) {
 	expect(run+"-workload txn,session-txn -details", exit.OK, "Skipped for hekaton: every workload with plain calls")
 	expect(run+"-workload txn,session-txn", exit.OK, " on session-txn at 1 thread", "The ranking leaves out txn.")
 	expect(oneSample+"-variant osic -workload txn", exit.Usage, "osic offers only sessions, but every chosen workload makes plain calls")
-}
-
-func TestOlderRunResumesWithItsOwnVariants(t *testing.T) {
-	dir := t.TempDir()
-	succeed(t, strings.Fields(oneSample+"-workload session-txn -plots=false -o "+dir)...)
-	file := resultFile(t, dir)
-	testfile.Write(t, file, regexp.MustCompile(`"partial": *false`).ReplaceAllString(testfile.Read(t, file), `"partial":true`))
-	if out := withRivals(t)("run -resume "+file, exit.OK, "epoch"); strings.Contains(out, "osic") {
-		t.Errorf("the run gained a variant:\n%s", out)
-	}
 }
 
 type eagerHorizon struct{ core.SessionManager }

@@ -83,7 +83,7 @@ func TestOwnParametersFromRunToPlot(t *testing.T) {
 	inv.says(t, oneSample+"-plots=false -variant other,PIPE,pipe/Workers=1,1k "+
 		"-workload ycsb-a/rows=1k/workers=2,3/flush=1us", exit.OK, "The flush waits before Commit")
 	r := loadRun(t, resultFile(t, "results"))
-	if len(r.Variants()) != 5 || r.AboutVariant("pipe/workers=1") != r.AboutVariant("pipe") {
+	if len(r.Variants()) != 5 || r.Designs.Of("pipe/workers=1").Facts != r.Designs.Of("pipe").Facts {
 		t.Errorf("%q, %+v", r.Variants(), r.Designs)
 	}
 	inv.says(t, "plot -o a.csv -variant pipe/workers=1,1K", exit.OK)

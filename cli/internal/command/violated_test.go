@@ -44,7 +44,7 @@ func TestFiguresOfAViolatorCountNowhere(t *testing.T) {
 		"workload": func(r *result.Run) {
 			r.Failures = []result.Failure{{Variant: "rwmutex", Workload: "scan", Error: "wrong"}}
 		},
-		"elsewhere": func(r *result.Run) { r.Facts = &result.RunFacts{Excluded: []string{"rwmutex"}} },
+		"elsewhere": func(r *result.Run) { r.Facts = result.RunFacts{Excluded: []string{"rwmutex"}} },
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := storedThree(t, change)
@@ -92,7 +92,7 @@ func TestFilterOnlyLeavesOutRowsOfTheTable(t *testing.T) {
 
 func TestAViolatorIsNoDivisorOfTheTables(t *testing.T) {
 	file := storedThree(t, func(r *result.Run) {
-		r.Facts, r.Checks[1].Violation = &result.RunFacts{Baseline: "sharded"}, "wrong"
+		r.Facts, r.Checks[1].Violation = result.RunFacts{Baseline: "sharded"}, "wrong"
 	})
 	out, _ := succeed(t, "plot", file, "-o", t.TempDir())
 	contains(t, out, "÷rwmutex")

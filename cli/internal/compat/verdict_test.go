@@ -51,7 +51,13 @@ func verdict(t *testing.T, title, file string) string {
 			}
 		}
 	}
-	return text + fmt.Sprintf("winners of the workloads: %v; unreliable cells: %d\n\n", s.Winners(), unreliable)
+	var winners []string
+	for v, cell := range s.Panels[len(s.Panels)-1].Overall.Cells {
+		if cell.Fastest {
+			winners = append(winners, s.Variants[v])
+		}
+	}
+	return text + fmt.Sprintf("winners of the workloads: %v; unreliable cells: %d\n\n", winners, unreliable)
 }
 
 func TestVerdictsOfTheArchives(t *testing.T) {

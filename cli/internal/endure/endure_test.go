@@ -124,7 +124,7 @@ func TestTimeSeries(t *testing.T) {
 	e := mustRun(t, m.config())
 	near := func(got, want float64) bool { return math.Abs(got-want) < want/20 }
 	tail, _ := e.Latency.At(0.999)
-	if first := e.Intervals[0]; !near(first.Rate, 1/step.Seconds()) || first.HorizonLag != 500 || !near(first.P999, float64(step)) {
+	if first := e.Intervals[0]; !near(first.Rate, 1/step.Seconds()) || first.LagTransactions != 500 || !near(first.P999, float64(step)) {
 		t.Errorf("the first interval is %+v", first)
 	}
 	if e.Latency.Count != e.Transactions || !near(tail, float64(step)) || !near(e.Latency.Max, 2e9) || e.Stalls {
@@ -227,7 +227,7 @@ func TestLagCountsNoGaps(t *testing.T) {
 	cfg.Length /= 10
 	cfg.New = func() core.Manager { return gaps{m, m, m.Manager} }
 	e := mustRun(t, cfg)
-	if lag := e.Intervals[len(e.Intervals)-1].HorizonLag; lag < 495 || lag > 505 {
+	if lag := e.Intervals[len(e.Intervals)-1].LagTransactions; lag < 495 || lag > 505 {
 		t.Errorf("a lag of %d, want 500 transactions", lag)
 	}
 }

@@ -49,7 +49,7 @@ func TestSessionsOnly(t *testing.T) {
 			if e.Violation != "" || e.Lacks != nil || e.Stalls != stalls || e.Short && !stalls {
 				t.Fatalf("%s: %+v", v.Name, e)
 			}
-			if lag := e.Intervals[len(e.Intervals)-1].HorizonLag; stalls != (lag > total/3) || lag > total {
+			if lag := e.Intervals[len(e.Intervals)-1].LagTransactions; stalls != (lag > total/3) || lag > total {
 				t.Errorf("%s: the lag is %d transactions (stall: %v)", v.Name, lag, stalls)
 			}
 		}

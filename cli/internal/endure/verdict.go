@@ -48,7 +48,7 @@ func (r *run) summarize(e *result.Endurance, elapsed time.Duration) {
 			continue
 		}
 		e.Intervals = append(e.Intervals, result.Interval{
-			End: end.Seconds(), Rate: float64(part.TotalCount()) / (end - began).Seconds(), Heap: p.heap, HorizonLag: p.lag,
+			End: end.Seconds(), Rate: float64(part.TotalCount()) / (end - began).Seconds(), Heap: p.heap, LagTransactions: p.lag,
 			P999: r.Clock.Nanoseconds(part.ValueAtQuantile(99.9)), Max: r.Clock.Nanoseconds(part.Max()),
 		})
 		part.Reset()

@@ -34,7 +34,7 @@ func NewMeasurement(r *result.Run, find func(variant, workload string) (w Worklo
 	usable := func(row *result.Row) bool {
 		reason := ""
 		switch {
-		case row.Threads > min(cmp.Or(r.About().Procs, r.Env.CPUs()), machine.MaxCores):
+		case row.Threads > min(cmp.Or(r.Facts.Procs, r.Env.CPUs()), machine.MaxCores):
 			reason = "more threads than CPUs, or than the simulator has"
 		case len(undisturbed(row)) == 0:
 			reason = "every sample was affected by external load"

@@ -42,7 +42,7 @@ func (c *record) noteIf(applies bool, note string) {
 
 // records returns those of all stages, in the order of a run. The memory of a long reader comes first.
 func records(whole *result.Run) []record {
-	failed, facts := whole.Failed(), whole.About()
+	failed, facts := whole.Failed(), whole.Facts
 	r := whole.Without(failed) // such a variant keeps only the rows that say what it did
 	list := slices.Concat(memory(r), checks(r), endurance(whole), throughputs("workloads", r), responses("responses", r))
 	for _, stage := range result.StoreStages() {

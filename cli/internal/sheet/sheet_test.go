@@ -22,7 +22,7 @@ func TestEveryStageHasItsRows(t *testing.T) {
 		row.GC, row.Slices[0].Busy = "off", variant == "rwmutex"
 		r.Rows = append(r.Rows, row)
 	}
-	r.Busy, r.Facts = true, &result.RunFacts{MarksLoad: true}
+	r.Busy, r.Facts = true, result.RunFacts{MarksLoad: true}
 	r.Skipped = []result.Skip{{Variant: "epoch", Workload: "retain", Lacks: "core.Retainer"}}
 	r.Failures = []result.Failure{{Variant: "osic", Workload: "mixed", Threads: 2, Error: "lost"}}
 	rows, err := csv.NewReader(bytes.NewReader(CSV([]*result.Run{r}))).ReadAll()

@@ -54,6 +54,7 @@ func Run(works ...Work) *result.Run {
 		Schema: result.Schema, Xbench: "v0.1.0", Command: []string{"xbench", "run"}, Seed: 1,
 		Started: Started, Finished: Started.Add(100 * time.Second), Env: Machine,
 	}
+	r.Facts.CountsLag = true
 	Add(r, works...)
 	return r
 }
@@ -70,6 +71,7 @@ func Add(r *result.Run, works ...Work) {
 		}
 		for _, v := range names {
 			row := result.Row{Workload: w.Workload, Params: w.Params, Variant: v, Threads: w.Threads, Pinned: !w.Mode.Unpinned, GC: cmp.Or(w.Mode.GC, "off"), Unit: "transaction"}
+			row.Facts.Kind = Kind(w.Workload)
 			n := cmp.Or(w.Slices, 20)
 			for i := range n {
 				ns := w.Times[v] * (1 + cmp.Or(w.Noise, 0.03)*rng.NormFloat64())
@@ -78,6 +80,14 @@ func Add(r *result.Run, works ...Work) {
 			r.Rows = append(r.Rows, row)
 		}
 	}
+}
+
+// Kind returns the kind of a synthetic workload. One with the name of a built-in workload has the kind of that.
+func Kind(workload string) result.Kind {
+	return cmp.Or(map[string]result.Kind{
+		"pgbench-mixed": result.KindTrace, "ycsb-a": result.KindStore, "ycsb-b": result.KindStore, "tpc-b": result.KindStore,
+		"session-txn": result.KindSessions, "session-guarded": result.KindSessions, "session-horizon": result.KindHorizon,
+	}[workload], result.KindCalls)
 }
 
 func slice(ns float64, threads int, disturbed, apart bool) result.Slice {
@@ -194,6 +204,7 @@ func dress(row *result.Row, i int) {
 func Costs() *result.Run {
 	r := Run()
 	r.Command = []string{"xbench", "run", "-costs", "-o", "elsewhere"}
+	r.Facts.Costs = true
 	r.Started, r.Finished = Started.Add(-time.Hour), Started.Add(-time.Hour+3*time.Minute)
 	Add(r,
 		Work{Workload: result.FetchAddPadded, Threads: 1, Times: map[string]float64{result.Reference: 4}},

@@ -14,7 +14,7 @@ import (
 // finalists selects the variants of the final.
 func Random(seed uint64, finalists func(*result.Run) []string) *result.Run {
 	g := generator{Rand: rand.New(rand.NewPCG(seed, 116)), Run: Run(), speeds: map[string]float64{}}
-	g.RanksByStore, g.Facts = true, &result.RunFacts{OneRule: true, StoreFirst: g.chance(0.8), Procs: 2}
+	g.Facts = result.RunFacts{Procs: 2, MarksLoad: g.chance(0.8)}
 	g.noise = []float64{0.01, 0.05, 0.25}[g.IntN(3)]
 	for _, d := range designs {
 		if g.chance(0.6) || len(g.variants) == 0 && d.Variant == "epoch" {
@@ -45,8 +45,8 @@ func Random(seed uint64, finalists func(*result.Run) []string) *result.Run {
 
 var designs = []result.Design{
 	{Variant: "rwmutex"}, {Variant: "sharded"}, {Variant: "epoch"},
-	{Variant: "epoch-tsc", Facts: result.DesignFacts{Family: "epoch"}},
-	{Variant: "hekaton", SessionsOnly: true},
+	EpochTSC,
+	SessionsOnly("hekaton"),
 	{Variant: "pipeline", SessionsOnly: true, Facts: result.DesignFacts{Family: "pipeline", Timestamps: true}},
 	{Variant: "mine", Source: "1", Facts: result.DesignFacts{Family: "mine", Lacks: "core.Retainer"}},
 	{Variant: "stamps", Source: "2", SessionsOnly: true,

@@ -4,9 +4,11 @@ package scorecardtest
 import (
 	"slices"
 	"strconv"
+	"strings"
 
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // A Design is a variant and its exact speed in each setting.
@@ -29,9 +31,23 @@ func Ten() []Design {
 	return designs
 }
 
+// EpochTSC describes a variant of another one's design.
+var EpochTSC = result.Design{Variant: "epoch-tsc", Facts: result.DesignFacts{Family: "epoch"}}
+
+// SessionsOnly describes a built-in variant that has no feature beyond sessions.
+func SessionsOnly(variant string) result.Design {
+	var lacks []string
+	for _, f := range format.Features {
+		lacks = append(lacks, f.Interface)
+	}
+	facts := result.DesignFacts{Family: variant, Lacks: strings.Join(lacks, ",")}
+	return result.Design{Variant: variant, SessionsOnly: true, Facts: facts}
+}
+
 // Row returns a case in which the machine's speed changes from sample to sample.
 func Row(variant, workload string, threads, samples int, speed float64, params ...result.Param) result.Row {
 	row := result.Row{Variant: variant, Workload: workload, Params: params, Threads: threads, GC: "ballast"}
+	row.Facts.Kind = sample.Kind(workload)
 	for i := range samples {
 		row.Slices = append(row.Slices, result.Slice{
 			Ops: int64(threads), WorkerOps: slices.Repeat([]int64{1}, threads), Seconds: float64(1+i%3) / speed / 1e6,
@@ -47,7 +63,9 @@ func Run(designs ...Design) *result.Run {
 	r.Scorecard, r.Concluded = true, true
 	for _, d := range designs {
 		trace := Row(d.Name, "pgbench-mixed", 2, 40, d.Trace)
-		trace.Metrics = []result.Metric{{Name: "horizon-samples", Value: 1}}
+		if d.Name == EpochTSC.Variant {
+			r.Designs = append(r.Designs, EpochTSC)
+		}
 		r.Rows = append(r.Rows, Row(d.Name, "txn", 2, 13, d.Alone), trace)
 		for _, workers := range []int{2, 256} {
 			r.Store = append(r.Store, Row(d.Name, "tpc-b", workers, 9, d.Store, result.Param{Key: "rows", Value: "100000"}))
@@ -59,7 +77,7 @@ func Run(designs ...Design) *result.Run {
 			Latency: result.Latency{Count: 5e6, Max: 1.3e9, Quantiles: []result.Quantile{{Q: 0.999, Nanoseconds: 12e3}}},
 		}
 		for s := int64(1); s <= 5; s++ {
-			e.Intervals = append(e.Intervals, result.Interval{End: float64(s), Rate: 1e6 * d.Alone, Heap: s << 20, HorizonLag: s * 1e6, P999: 12e3, Max: 1.3e9})
+			e.Intervals = append(e.Intervals, result.Interval{End: float64(s), Rate: 1e6 * d.Alone, Heap: s << 20, LagTransactions: s * 1e6, P999: 12e3, Max: 1.3e9})
 		}
 		r.Endurance = append(r.Endurance, e)
 	}

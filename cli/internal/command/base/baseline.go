@@ -61,9 +61,7 @@ func SetBaseline(name string, runs ...*result.Run) (err error) {
 		return err
 	}
 	for _, r := range runs {
-		facts := r.About()
-		facts.Baseline = name
-		r.Facts = &facts
+		r.Facts.Baseline = name
 	}
 	return nil
 }

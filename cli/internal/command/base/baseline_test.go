@@ -13,7 +13,7 @@ import (
 // Medians of ratios are not transitive: a is ahead of b over rwmutex, but behind it over b.
 func TestAnotherBaselineKeepsTheChoice(t *testing.T) {
 	r := scorecardtest.Run()
-	r.Stages = result.Stages{RanksByStore: true, Facts: &result.RunFacts{Named: true, OneRule: true}}
+	r.Stages = result.Stages{Facts: result.RunFacts{Named: true}}
 	for i, speeds := range [][]float64{{0.5, 0.5, 0.5}, {1, 4, 7}, {2, 3, 9}} {
 		row := scorecardtest.Row([]string{"rwmutex", "a", "b"}[i], "txn", 2, 24, 1)
 		for k := range row.Slices {

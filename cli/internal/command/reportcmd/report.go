@@ -138,7 +138,7 @@ func withExclusions(inv *base.Invocation, f report.File) []report.File {
 	f.Run = saved.Judged(inv, f.Run, f.Path)
 	files := []report.File{f}
 	for _, file := range saved.Evidence(inv, f.Path) {
-		excluded := func(variant string) bool { return slices.Contains(f.Run.About().Excluded, variant) }
+		excluded := func(variant string) bool { return slices.Contains(f.Run.Facts.Excluded, variant) }
 		if slices.ContainsFunc(report.Excluded([]report.File{file}), excluded) {
 			files = append(files, file)
 		}

@@ -17,12 +17,12 @@ const usualFinalists, finalRounds = 5, 24
 
 // budgetWorkloads weighs the workloads, and gives them the time of all samples. full says that the user has not
 // selected any.
-func (p *runPlan) budgetWorkloads(f *runFlags, full bool, begun *result.Run) {
+func (p *runPlan) budgetWorkloads(f *runFlags, full bool) {
 	cfg := p.workloads
 	var only []variants.Variant
 	if full {
 		if f.threads == "" {
-			planCurve(cfg, begun, f.quick)
+			planCurve(cfg)
 		}
 		only = slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
 			return !base.SessionsOnly(v)
@@ -42,12 +42,11 @@ func (p *runPlan) budgetWorkloads(f *runFlags, full bool, begun *result.Run) {
 	}
 }
 
-// budgetStore moves time from the workloads to the stages on the store. An older release's run gains no cases.
-func (p *runPlan) budgetStore(f *runFlags, begun *result.Run) {
-	if p.planStore(f, begun); !begunByOlder(begun) {
-		p.addStoreCurve(f.quick)
-	}
-	if p.final != nil && (len(begun.Rows) == 0 || begun.About().WorkCurve) {
+// budgetStore moves time from the workloads to the stages on the store.
+func (p *runPlan) budgetStore(f *runFlags) {
+	p.planStore(f)
+	p.addStoreCurve(f.quick)
+	if p.final != nil {
 		p.planWork()
 	}
 }

@@ -68,8 +68,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	if cfg.Rates != nil && cfg.Paced {
 		return nil, exit.UsageError(errors.New("-rate and -pace both set the request rate: leave one of them out"))
 	}
-	current := len(begun.Rows) == 0 || begun.About().MarksLoad // a run up to 0.7.0 lacks that fact, and gains no cases
-	if cfg.Rates != nil && (f.workload != "" || f.trace != "" || !f.store) && !f.costs && current {
+	if cfg.Rates != nil && (f.workload != "" || f.trace != "" || !f.store) && !f.costs {
 		cfg.ResponseSamples = responseSamples // otherwise the store has the response times of the verdict
 	}
 	variant := inv.WithBaseline(f.variant, f.baseline)
@@ -99,12 +98,10 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		return nil, exit.UsageError(err)
 	}
 	var caveats []string
-	if cfg.Facts = workloads.Facts; begun.About().Reduces { // an older release's run gains no cases
-		if reduced := addReducedTraces(cfg, chosen); f.workload != "" || f.trace != "" { // or else no trace decides
-			caveats = reduced
-		}
+	if reduced := addReducedTraces(cfg, chosen); f.workload != "" || f.trace != "" { // or else no trace decides
+		caveats = reduced
 	}
-	m, err := chooseMachine(f, cfg, top, inv.Limits(), begun)
+	m, err := chooseMachine(f, cfg, top, inv.Limits())
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
@@ -164,7 +161,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	limited := m.caveats(f, plan)
 	plan.caveats, notes = slices.Concat(limited, caveats), append(notes, limited...)
 	if plan.facts = runFacts(f, plan, begun); len(plan.facts.Builds) > 1 {
-		mixed := "An older release or another build of xbench took some samples; start a new run."
+		mixed := "Another build of xbench took some samples; start a new run."
 		plan.caveats, notes = slices.Insert(plan.caveats, 0, mixed), append(notes, mixed)
 	}
 	plan.facts.Baseline, plan.notes = baseline, append(notes, plan.notes...)
@@ -233,14 +230,12 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, m m
 	}
 	store := f.store && (full || flagset.IsSet(f.set, "store"))
 	p.scorecard = full || store || p.endurance.Length > 0
-	// An older run keeps its rules.
-	p.ranksByStore = !f.costs && !cfg.Paced && (begun.RanksByStore || len(begun.Rows) == 0)
 	if err := cmp.Or(checkRanges(f, p.endurance.Goroutines), p.checkStages(f, store)); err != nil {
 		return nil, err
 	}
-	p.budgetWorkloads(f, full, begun)
+	p.budgetWorkloads(f, full)
 	if store {
-		p.budgetStore(f, begun)
+		p.budgetStore(f)
 	}
 	if full && !f.quick && f.threads == "" && f.slices == 0 && !flagset.IsSet(f.set, "duration") {
 		p.fitBudgets()

@@ -185,7 +185,7 @@ func TestFlagsOnABigMachine(t *testing.T) {
 	}
 }
 
-func TestResumeKeepsEarlierDefaults(t *testing.T) {
+func TestResumeKeepsTheGoroutines(t *testing.T) {
 	rec, err := result.Create(t.TempDir(), result.Run{Command: []string{"xbench", "run"}})
 	if err != nil {
 		t.Fatal(err)
@@ -205,8 +205,8 @@ func TestResumeKeepsEarlierDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := planAfter(t, machineOf(64, 1), f, rec.Run())
-	if !slices.Equal(p.workloads.Threads, []int{1, 2, 4, 8, 16, 64}) || p.endurance.Goroutines != 64 {
-		t.Errorf("threads %v and %d goroutines", p.workloads.Threads, p.endurance.Goroutines)
+	if p.endurance.Goroutines != 64 {
+		t.Errorf("%d goroutines", p.endurance.Goroutines)
 	}
 }
 
@@ -238,16 +238,6 @@ func TestStagesByFlags(t *testing.T) {
 			t.Errorf("%q: %+v, want %+v", args, got, want)
 		}
 	}
-}
-
-func TestOlderRunKeepsItsStages(t *testing.T) {
-	f, _ := newRunFlags(io.Discard)
-	rows := []result.Row{{Threads: 2}}
-	p := planAfter(t, machineOf(2, 1), f, &result.Run{Rows: rows, Stages: result.Stages{Store: rows}})
-	if p.ranksByStore || len(p.onStore) != 1 {
-		t.Errorf("the plan has new stages: %+v", p)
-	}
-	commandtest.Contains(t, strings.Join(p.caveats, " "), "older release")
 }
 
 func TestWithholdsCSNs(t *testing.T) {
@@ -362,62 +352,28 @@ func TestOwnMixHasNoFinal(t *testing.T) {
 
 func TestRunFactsByFlags(t *testing.T) {
 	const trace = "-trace ../../../../harness/trace/testdata/pgbench-mixed.trace"
-	rows := []result.Row{{Threads: 2}}
-	for _, c := range []struct {
-		args  string
-		begun result.Run
-		want  result.RunFacts
-	}{
-		{"", result.Run{}, result.RunFacts{OneRule: true, Reduces: true, WorkCurve: true}},
-		{"-workload txn", result.Run{}, result.RunFacts{Named: true, OneRule: true, Reduces: true}},
-		{trace, result.Run{}, result.RunFacts{Named: true, OneRule: true, Reduces: true}},
-		{"-threads 1", result.Run{}, result.RunFacts{OwnThreads: true, OneRule: true, Reduces: true, WorkCurve: true}},
-		{"-pace 1x", result.Run{}, result.RunFacts{Paced: true, OneRule: true, Reduces: true}},
-		{"-costs", result.Run{}, result.RunFacts{Costs: true, OneRule: true, Reduces: true}},
-		{"-workload txn", result.Run{Rows: rows}, result.RunFacts{}},
-		{"-workload txn -store", result.Run{Rows: rows, Stages: result.Stages{RanksByStore: true}},
-			result.RunFacts{Named: true, OneRule: true}},
+	for args, want := range map[string]result.RunFacts{
+		"": {}, "-workload txn": {Named: true}, trace: {Named: true}, "-pace 1x": {Paced: true}, "-costs": {Costs: true},
+		"-variant epoch": {OwnVariants: true},
 	} {
-		f, fs := newRunFlags(io.Discard)
-		if err := fs.Parse(strings.Fields(c.args)); err != nil {
-			t.Fatal(err)
-		}
-		p := planAfter(t, machineOf(2, 1), f, &c.begun)
-		if c.begun.Rows == nil {
-			c.want.Procs, c.want.MarksLoad, c.want.StoreFirst = 2, true, true
-			c.want.CountsLag, c.want.Duration = true, max(p.sampling().Seconds(), 1)
-		}
-		ranks := c.want.OneRule && !c.want.Paced && !c.want.Costs
-		if p.facts.Builds = nil; !reflect.DeepEqual(p.facts, c.want) || p.ranksByStore != ranks {
-			t.Errorf("%q: %+v, want %+v; it ranks by the store: %v", c.args, p.facts, c.want, p.ranksByStore)
-		}
-	}
-}
-
-func TestAnOlderRunWithRatesGainsNoMode(t *testing.T) {
-	f, fs := newRunFlags(io.Discard)
-	if err := fs.Parse(strings.Fields("-quick -workload txn -rate 1k")); err != nil {
-		t.Fatal(err)
-	}
-	for begun, want := range map[*result.Run]int{new(result.Run): 2, {Rows: []result.Row{{Threads: 2}}}: 1} {
-		if modes := planAfter(t, machineOf(2, 1), f, begun).workloads.Modes; len(modes) != want {
-			t.Errorf("after %d rows, the modes are %v", len(begun.Rows), modes)
+		p := planOf(t, args, new(result.Run))
+		want.Procs, want.MarksLoad, want.CountsLag, want.Duration = 2, true, true, max(p.sampling().Seconds(), 1)
+		if p.facts.Builds = nil; !reflect.DeepEqual(p.facts, want) {
+			t.Errorf("%q: %+v, want %+v", args, p.facts, want)
 		}
 	}
 }
 
 func TestADesignWithoutGuardsLeavesTheFinal(t *testing.T) {
 	mine := variants.Variant{Name: "mine", New: func() core.Manager { return struct{ core.Manager }{rwmutex.New()} }}
-	older := &result.Run{Rows: []result.Row{{Threads: 2}}, Stages: result.Stages{RanksByStore: true}}
 	for _, c := range []struct {
 		others int
-		begun  *result.Run
 		final  bool
-	}{{2, new(result.Run), true}, {1, new(result.Run), false}, {2, older, false}} {
+	}{{2, true}, {1, false}} {
 		inv := commandtest.Invocation(io.Discard, io.Discard)
 		inv.Variants = append(slices.Clone(variants.All[:c.others]), mine)
 		f, _ := newRunFlags(io.Discard)
-		plan, err := configure(inv, f, machineOf(2, 1), c.begun)
+		plan, err := configure(inv, f, machineOf(2, 1), new(result.Run))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,18 +5,13 @@ import (
 
 	"xidlab/harness"
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
 )
 
 // planCurve thins the default thread counts, which are the powers of two and the highest count, to as many as a
 // scaling fit needs. It keeps the powers of four, so no step is over fourfold.
-func planCurve(cfg *harness.Config, begun *result.Run, quick bool) {
-	if begunByOlder(begun) {
-		cfg.Threads = olderThreads(cfg.Threads, begun.Rows, quick)
-		return
-	}
+func planCurve(cfg *harness.Config) {
 	for _, spare := range []int{8, 32, 128, 512, 2} { // the step from 1 to 2 shows the first contention, so 2 goes last
 		if len(cfg.Threads) > stats.MinPoints && spare < slices.Max(cfg.Threads) {
 			cfg.Threads = slices.DeleteFunc(cfg.Threads, func(n int) bool { return n == spare })
@@ -25,23 +20,6 @@ func planCurve(cfg *harness.Config, begun *result.Run, quick bool) {
 	if n := len(cfg.Threads); n > 2 {
 		cfg.Curve = slices.Clone(cfg.Threads[1 : n-1])
 	}
-}
-
-// olderThreads returns the counts that release 0.5.0 kept, and those that the run has begun.
-func olderThreads(threads []int, begun []result.Row, quick bool) []int {
-	const mostForFive, mostForThree = 64, 128
-	most := threads[len(threads)-1]
-	keep := []int{threads[0], most}
-	for _, row := range begun {
-		keep = append(keep, row.Threads)
-	}
-	if most <= mostForFive && !quick {
-		keep = append(keep, threads[:min(len(threads), stats.MinPoints-1)]...)
-	}
-	if most <= mostForThree {
-		keep = append(keep, threads[(len(threads)-1)/2])
-	}
-	return slices.DeleteFunc(threads, func(n int) bool { return !slices.Contains(keep, n) })
 }
 
 // addStoreCurve adds the lower ones of three or more thread counts to the store stage. In a quick run, only the first

@@ -21,7 +21,7 @@ func TestCurveOnEveryMachine(t *testing.T) {
 	for cpus := 1; cpus <= 1024; cpus++ {
 		all, _ := base.ChosenThreads("", cpus)
 		cfg := &harness.Config{Threads: all}
-		planCurve(cfg, new(result.Run), false)
+		planCurve(cfg)
 		n := len(cfg.Threads)
 		ok := cfg.Threads[0] == 1 && cfg.Threads[n-1] == cpus && len(cfg.Curve) == max(n-2, 0) &&
 			(cpus <= 8 || cpus > 256 || n == stats.MinPoints)
@@ -43,7 +43,7 @@ func TestWhatHasACurve(t *testing.T) {
 		}
 		return names
 	}
-	p := planWithin(t, machineOf(64, 2), limits.Limits{}, "", result.Run{})
+	p := planWithin(t, machineOf(64, 2), limits.Limits{}, "")
 	main := p.workloads
 	if got := fmt.Sprint(wanted(main, 16)); got != "[txn mixed session-guarded]" || main.Weight("txn", 1) != 1 {
 		t.Errorf("at 16 threads: %s", got)
@@ -51,7 +51,7 @@ func TestWhatHasACurve(t *testing.T) {
 	if all := len(main.Loads) + len(main.HeadlineLoads); len(wanted(main, 1)) != all || len(wanted(main, 64)) != all {
 		t.Errorf("at the ends: %v and %v", wanted(main, 1), wanted(main, 64))
 	}
-	if got := fmt.Sprint(p.final.Threads, p.final.Curve, p.clients.Curve); got != "[64 256] [] []" || !p.facts.Thinned {
+	if got := fmt.Sprint(p.final.Threads, p.final.Curve, p.clients.Curve); got != "[64 256] [] []" {
 		t.Errorf("the later stages have %s; %+v", got, p.facts)
 	}
 	for args, want := range map[string]string{
@@ -62,7 +62,7 @@ func TestWhatHasACurve(t *testing.T) {
 		"-threads 1,8":                 "[] [8 256] 3",
 		"-threads 1,8,32 -duration 1s": "[] [32 256] 3",
 	} {
-		p := planWithin(t, machineOf(64, 2), limits.Limits{}, args, result.Run{})
+		p := planWithin(t, machineOf(64, 2), limits.Limits{}, args)
 		if strings.Contains(fmt.Sprint(p.notes), "no scaling curve") != strings.Contains(args, "-duration") {
 			t.Errorf("%q: notes %q", args, p.notes)
 		}
@@ -79,7 +79,7 @@ func TestLateFinalKeepsItsReserve(t *testing.T) {
 		t.Fatal(err)
 	}
 	for args, reserves := range map[string]bool{"": true, "-duration 1m": false} {
-		s := &stagedRun{plan: planWithin(t, machineOf(12, 1), limits.Limits{}, args, result.Run{}), rec: rec}
+		s := &stagedRun{plan: planWithin(t, machineOf(12, 1), limits.Limits{}, args), rec: rec}
 		if s.plan.workloads.Strict != reserves {
 			t.Errorf("%q: the workloads keep their budget: %v", args, !reserves)
 		}

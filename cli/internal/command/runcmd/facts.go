@@ -17,19 +17,15 @@ import (
 	"xidlab/variants"
 )
 
-// runFacts adds this build to the facts of a run that has begun. A run without samples gets new ones.
+// runFacts returns the facts of a new run, or adds this build to those of a run that has begun.
 func runFacts(f *runFlags, p *runPlan, begun *result.Run) result.RunFacts {
-	facts := begun.About()
+	facts := begun.Facts
 	if len(begun.Rows) == 0 {
-		facts = result.RunFacts{Paced: p.workloads.Paced, Costs: f.costs, Reduces: true, Procs: p.machine.procs}
-		facts.OwnThreads, facts.Swept = f.threads != "", sweptKeys(p.workloads.Loads)
-		facts.OwnVariants, facts.StoreFirst = f.variant != "", true
-		facts.MarksLoad, facts.CountsLag, facts.Duration = true, true, p.sampling().Seconds()
-		facts.WorkCurve = p.onStore[workStage] != nil
-		facts.Thinned = len(p.workloads.Curve) > 0 || !facts.OwnThreads && p.machine.procs < len(p.machine.cpus)
-	}
-	if len(begun.Rows) == 0 || begun.RanksByStore { // the other runs keep the rules of their release
-		facts.Named, facts.OneRule = f.workload != "" || f.trace != "", true
+		facts = result.RunFacts{
+			Named: f.workload != "" || f.trace != "", Paced: p.workloads.Paced, Costs: f.costs, MarksLoad: true,
+			CountsLag: true, Duration: p.sampling().Seconds(), Swept: sweptKeys(p.workloads.Loads),
+			Procs: p.machine.procs, OwnVariants: f.variant != "",
+		}
 	}
 	if !slices.Contains(facts.Builds, build.ID()) {
 		facts.Builds = append(slices.Clip(facts.Builds), build.ID())

@@ -25,21 +25,13 @@ type machine struct {
 	procs  int   // GOMAXPROCS
 }
 
-// begunByOlder reports whether a run has samples of a release that knew no limits and no curves. It keeps that
-// release's plan, because all samples of a case must be taken alike.
-func begunByOlder(r *result.Run) bool { return len(r.Rows) > 0 && r.About().Procs == 0 }
-
 // chooseMachine sets the CPUs and the thread counts of cfg. The default counts fit the quota. A count that the user
 // gives has a CPU for each thread if there are so many, even beyond the quota.
-func chooseMachine(f *runFlags, cfg *harness.Config, top pin.Topology, l limits.Limits, begun *result.Run) (
-	m machine, err error,
-) {
+func chooseMachine(f *runFlags, cfg *harness.Config, top pin.Topology, l limits.Limits) (m machine, err error) {
 	if m.cpus, err = base.ChosenCPUs(f.cpus, top); err != nil {
 		return m, err
 	}
-	if m.limits, m.procs = l, l.Threads(len(m.cpus)); begunByOlder(begun) {
-		m.procs = len(m.cpus)
-	}
+	m.limits, m.procs = l, l.Threads(len(m.cpus))
 	if cfg.Threads, err = base.ChosenThreads(f.threads, m.procs); err != nil {
 		return m, err
 	}
@@ -51,9 +43,7 @@ func chooseMachine(f *runFlags, cfg *harness.Config, top pin.Topology, l limits.
 			m.procs = max(m.procs, min(n, len(m.cpus)))
 		}
 	}
-	if cfg.CPUs = m.cpus[:m.procs]; begunByOlder(begun) {
-		m.cpus, m.procs = top.Order(), len(top.Order())
-	}
+	cfg.CPUs = m.cpus[:m.procs]
 	m.fast = base.ByCoreType(top, m.cpus)[0]
 	return m, nil
 }
@@ -68,7 +58,7 @@ func (m machine) usualGoroutines() int {
 func (m machine) endurance(f *runFlags, begun *result.Run) endure.Config {
 	cfg, room := endure.Config{Length: endurance, Goroutines: m.usualGoroutines()}, m.limits.Memory/memoryPerCap
 	switch {
-	case len(begun.Endurance) > 0: // the release that began the run may have had another default
+	case len(begun.Endurance) > 0: // all variants get the same, even if the limits have changed
 		cfg.Goroutines = begun.Endurance[0].Goroutines
 	case flagset.IsSet(f.set, "goroutines"):
 		cfg.Goroutines = f.goroutines

@@ -12,7 +12,7 @@ import (
 	"xidlab/internal/pin"
 )
 
-func planWithin(t *testing.T, top pin.Topology, l limits.Limits, args string, begun result.Run) *runPlan {
+func planWithin(t *testing.T, top pin.Topology, l limits.Limits, args string) *runPlan {
 	t.Helper()
 	f, fs := newRunFlags(io.Discard)
 	if err := fs.Parse(strings.Fields("-variant rwmutex,epoch " + args)); err != nil {
@@ -20,7 +20,7 @@ func planWithin(t *testing.T, top pin.Topology, l limits.Limits, args string, be
 	}
 	inv := commandtest.Invocation(io.Discard, io.Discard)
 	inv.Limits = func() limits.Limits { return l }
-	p, err := configure(inv, f, top, &begun)
+	p, err := configure(inv, f, top, new(result.Run))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,27 +42,26 @@ func TestPlanFitsQuota(t *testing.T) {
 		quota         float64
 		args, threads string
 		procs         int
-		thinned       bool
 		caveat        string
 	}{
-		{8, "", "[1 2 4 8]", 8, true, "quota of 8, so the run uses 8 of 64 CPUs"},
-		{2.9, "", "[1 2]", 2, true, "uses 2 of 64"},
-		{1, "", "[1]", 1, true, "uses 1 of 64"},
-		{0.5, "", "[1]", 1, true, "even one thread is throttled"},
-		{100, "-threads 64", "[64]", 64, false, ""},
-		{4, "-cpus 8-9", "[1 2]", 2, false, ""},
-		{4, "-threads 2,64", "[2 64]", 64, false, "64 threads are throttled"},
-		{4, "-threads 2,256", "[2 256]", 4, false, "uses 4 of 64"},
-		{4, "-threads 256 -pinned=true", "[256]", 64, false, "64 threads are throttled"},
+		{8, "", "[1 2 4 8]", 8, "quota of 8, so the run uses 8 of 64 CPUs"},
+		{2.9, "", "[1 2]", 2, "uses 2 of 64"},
+		{1, "", "[1]", 1, "uses 1 of 64"},
+		{0.5, "", "[1]", 1, "even one thread is throttled"},
+		{100, "-threads 64", "[64]", 64, ""},
+		{4, "-cpus 8-9", "[1 2]", 2, ""},
+		{4, "-threads 2,64", "[2 64]", 64, "64 threads are throttled"},
+		{4, "-threads 2,256", "[2 256]", 4, "uses 4 of 64"},
+		{4, "-threads 256 -pinned=true", "[256]", 64, "64 threads are throttled"},
 	} {
-		p := planWithin(t, machineOf(64, 2), limits.Limits{CPUs: c.quota}, "-workload txn "+c.args, result.Run{})
-		if fmt.Sprint(p.workloads.Threads) != c.threads || p.facts.Procs != c.procs || p.facts.Thinned != c.thinned ||
+		p := planWithin(t, machineOf(64, 2), limits.Limits{CPUs: c.quota}, "-workload txn "+c.args)
+		if fmt.Sprint(p.workloads.Threads) != c.threads || p.facts.Procs != c.procs ||
 			len(p.workloads.CPUs) != c.procs || p.endurance.Goroutines != max(32*c.procs, 64) {
 			t.Errorf("%+v: threads %v on %v, %+v, %+v", c, p.workloads.Threads, p.workloads.CPUs, p.facts, p.endurance)
 		}
 		wantCaveat(t, p, c.caveat)
 	}
-	p := planWithin(t, machineOf(4, 1), limits.Limits{CPUs: 1}, "-costs", result.Run{})
+	p := planWithin(t, machineOf(4, 1), limits.Limits{CPUs: 1}, "-costs")
 	wantCaveat(t, p, "2 threads are throttled")
 }
 
@@ -82,7 +81,7 @@ func TestPlanFitsMemory(t *testing.T) {
 		{2048, 513, 256, false, "-memory-cap 513", "lower -memory-cap to 512"},
 	} {
 		args := "-workload txn -endure 5s " + c.args
-		p := planWithin(t, machineOf(64, 1), limits.Limits{Memory: c.mib << 20}, args, result.Run{})
+		p := planWithin(t, machineOf(64, 1), limits.Limits{Memory: c.mib << 20}, args)
 		if e := p.endurance; e.Goroutines != c.goroutines || e.Cap != c.cap<<20 || e.CapLowered != c.lowered {
 			t.Errorf("%+v: %+v", c, e)
 		}
@@ -101,17 +100,8 @@ func TestPlanNamesMixedCores(t *testing.T) {
 		"-cpus 3-5":                      "",
 		"-cpus 0-2":                      "",
 	} {
-		wantCaveat(t, planWithin(t, top, limits.Limits{}, "-workload txn "+args, result.Run{}), want)
+		wantCaveat(t, planWithin(t, top, limits.Limits{}, "-workload txn "+args), want)
 	}
-	p := planWithin(t, machineOf(12, 1), limits.Limits{FastCPUs: 8}, "-workload txn", result.Run{})
+	p := planWithin(t, machineOf(12, 1), limits.Limits{FastCPUs: 8}, "-workload txn")
 	wantCaveat(t, p, "over 8 threads mix")
-}
-
-func TestOlderRunKeepsItsMachine(t *testing.T) {
-	begun := result.Run{Rows: []result.Row{{Threads: 1}}}
-	p := planWithin(t, machineOf(16, 1), limits.Limits{CPUs: 4}, "-cpus 0-7", begun)
-	got := fmt.Sprint(p.workloads.Threads, p.workloads.Curve, p.store.Threads, len(p.workloads.CPUs), p.machine.procs)
-	if got != "[1 2 4 8] [] [8 256] 8 16" || len(p.machine.cpus) != 16 || p.facts.Procs != 0 {
-		t.Errorf("%s, %+v", got, p.facts)
-	}
 }

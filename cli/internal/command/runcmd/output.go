@@ -170,12 +170,12 @@ func conclusion(card *verdict.Verdict, r *result.Run, answer []string, details b
 			text += format.Within(width, "", 2, format.Line(paragraph))
 		}
 		if s != nil {
-			text += "\n" + s.Text(nil)
+			text += "\n" + s.Text()
 		}
 		return text + checkNotes(r)
 	}
 	switch text = scorecard.Text(card, details, width); {
-	case details, s == nil, r.Scorecard && !r.About().Named:
+	case details, s == nil, r.Scorecard && !r.Facts.Named:
 		return text
 	case r.Scorecard, len(s.Panels) > 1, len(s.Panels[0].Cases) > 1:
 		return text + "\n" + s.Matrix()
@@ -193,11 +193,11 @@ func checkNotes(r *result.Run) (text string) {
 // matrices returns the speed-ups on the workloads, and in each stage on the store.
 func matrices(r *result.Run) (text string) {
 	if s := summary.New(r); s != nil {
-		text += "\n" + s.Text(nil)
+		text += "\n" + s.Text()
 	}
 	for _, stage := range result.StoreStages() {
 		if s := summary.New(stage.Of(r)); s != nil && !stage.Responses && stage.Name != curveStage {
-			text += "\nTHE " + strings.ToUpper(stage.Title) + "\n" + s.Text(nil)
+			text += "\nTHE " + strings.ToUpper(stage.Title) + "\n" + s.Text()
 		}
 	}
 	return text

@@ -31,8 +31,7 @@ type runPlan struct {
 	store, clients, final *harness.Config // these entries of onStore, or nil
 	reserved              time.Duration   // the final gets this time, even if the other stages are late
 
-	ranksByStore bool // see result.Stages
-	facts        result.RunFacts
+	facts result.RunFacts
 }
 
 // A runOutput says where the results of a run go, and how they are shown.

@@ -20,7 +20,6 @@ import (
 	"xidlab/internal/inspect"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/pin"
-	"xidlab/variants"
 )
 
 func Command(inv *base.Invocation) *ffcli.Command {
@@ -81,11 +80,6 @@ EXIT CODES
 			if n := (base.Needs{With: f.with, Variant: base.ListWith(f.variant, f.baseline), Save: f.out}); inv.Lacks(n) {
 				return inv.Rebuild(ctx, n)
 			}
-			if rec != nil { // a run of an older release does not gain the variants with only sessions
-				inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool {
-					return base.HasVariant(variants.SessionsOnly, v.Name) && base.BuiltIn(v) && begun.Designs.Of(v.Name).Variant == ""
-				})
-			}
 			top := inv.Topology()
 			plan, err := configure(inv, f, top, begun)
 			if err != nil {
@@ -107,7 +101,7 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 	if rec == nil {
 		rec, err = result.Create(out.dir, result.Run{
 			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.Args...), Seed: cfg.Seed,
-			Started: started, Env: env, Designs: designsOf(inv, plan.variants),
+			Started: started, Env: env, Designs: designsOf(inv, plan.variants), Stages: result.Stages{Facts: plan.facts},
 		})
 		if err != nil {
 			return exit.EnvironmentError(err)

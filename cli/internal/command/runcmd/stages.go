@@ -45,8 +45,8 @@ func (s *stagedRun) judge() {
 // all returns an error that wraps exit.ErrBroken if any variant violated the contract.
 func (s *stagedRun) all(ctx context.Context) error {
 	s.rec.Update(func(st *result.Stages) {
-		st.Scorecard, st.RanksByStore, st.Concluded = s.plan.scorecard, s.plan.ranksByStore, false
-		st.Facts, st.Choices = &s.plan.facts, nil
+		st.Scorecard, st.Concluded = s.plan.scorecard, false
+		st.Facts, st.Choices = s.plan.facts, nil
 	})
 	for _, sentence := range s.plan.caveats {
 		s.rec.Caveat(sentence)

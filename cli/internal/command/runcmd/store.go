@@ -9,7 +9,6 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/lifecycle"
@@ -24,18 +23,16 @@ const clients, clientRate = 64, 100_000
 const storeStage, curveStage, clientsStage, workStage, finalStage = "store", "curve", "clients", "work", "final"
 
 // planStore adds the stages on the store, and takes their time from the workloads.
-func (p *runPlan) planStore(f *runFlags, begun *result.Run) {
+func (p *runPlan) planStore(f *runFlags) {
 	main, total := p.workloads, p.workloads.Budget
 	store := storeConfig(f, main, p.variants)
 	p.store, p.onStore = store, map[string]*harness.Config{storeStage: store}
-	if p.ranksByStore {
-		p.clients = clientsConfig(*store, main.Rates, total/25)
-		p.onStore[clientsStage] = p.clients
-		if main.Rates != nil {
-			p.clients.ResponseSamples = responseSamples
-		}
+	p.clients = clientsConfig(*store, main.Rates, total/25)
+	p.onStore[clientsStage] = p.clients
+	if main.Rates != nil {
+		p.clients.ResponseSamples = responseSamples
 	}
-	if p.ranksByStore && !f.quick && main.Slices == 0 && p.storeDecides(begun) {
+	if !f.quick && main.Slices == 0 && p.storeDecides() {
 		store.Budget, store.Weight, store.MinRounds = max(total/4, 1), nil, 0
 		final := *store
 		final.Loads, final.Budget = store.Loads[:len(oltp.Families())], max(total/3, 1)
@@ -45,13 +42,12 @@ func (p *runPlan) planStore(f *runFlags, begun *result.Run) {
 }
 
 // storeDecides reports whether the store stage decides the ranking. Several variants must be able to run it, and the
-// user must have named no workload of the store. In an older release's run, all variants must be able to run it.
-func (p *runPlan) storeDecides(begun *result.Run) bool {
+// user must have named no workload of the store.
+func (p *runPlan) storeDecides() bool {
 	lacks := func(m core.Manager) bool { return oltp.Supports(m, slices.Max(p.store.Threads)) != nil }
 	unable := func(v variants.Variant) bool { return lifecycle.Ask(v.New, lacks) }
 	able := len(slices.DeleteFunc(slices.Clone(p.variants), unable))
-	return able > 1 && !slices.ContainsFunc(p.workloads.Loads, onStore) &&
-		(able == len(p.variants) || len(begun.Rows) == 0 || begun.About().StoreFirst)
+	return able > 1 && !slices.ContainsFunc(p.workloads.Loads, onStore)
 }
 
 // withholdsCSNs reports whether m has the methods of a Sequencer, for example by embedding, but does not count as one.

@@ -31,8 +31,8 @@ func TestCurveOverWork(t *testing.T) {
 	for _, l := range p.onStore[workStage].Loads {
 		names = append(names, strings.TrimPrefix(l.Name(), "ycsb-a/rows=100000/"))
 	}
-	if got := strings.Join(names, " "); got != "work=0 work=5us work=20us work=100us" || !p.facts.WorkCurve {
-		t.Errorf("the curve has %s; the fact is %v", got, p.facts.WorkCurve)
+	if got := strings.Join(names, " "); got != "work=0 work=5us work=20us work=100us" {
+		t.Errorf("the curve has %s", got)
 	}
 	// Release 0.6.0 announced 3m38s on this machine. A sample cannot be split, which costs the second.
 	if d := p.expected(new(result.Run)); d > 219*time.Second {
@@ -57,16 +57,6 @@ func TestNoteNamesADurationWithACurve(t *testing.T) {
 		_, advice, _ := strings.Cut(notes, "so little time: give ")
 		if advice == "" || planOf(t, args+" "+advice, new(result.Run)).onStore[workStage] == nil {
 			t.Errorf("%s: the advice %q gives no curve", args, advice)
-		}
-	}
-}
-
-func TestResumedRunKeepsItsCurve(t *testing.T) {
-	for _, planned := range []bool{false, true} {
-		begun := &result.Run{Rows: []result.Row{{Workload: "txn", Variant: "epoch", Threads: 2}}}
-		begun.Stages = result.Stages{RanksByStore: true, Facts: &result.RunFacts{Procs: 2, WorkCurve: planned}}
-		if p := planOf(t, "", begun); (p.onStore[workStage] != nil) != planned || p.facts.WorkCurve != planned {
-			t.Errorf("planned: %v; the stages are %v", planned, p.onStore)
 		}
 	}
 }
@@ -99,7 +89,6 @@ func TestCurveHasTheFinalists(t *testing.T) {
 		speeds = append(speeds, scorecardtest.Design{Name: v.Name, Alone: 1, Trace: 1, Store: float64(1 + i/5)})
 	}
 	begun := scorecardtest.Run(speeds...)
-	begun.RanksByStore = true
 	rec, err := result.Create(t.TempDir(), *begun)
 	if err != nil {
 		t.Fatal(err)

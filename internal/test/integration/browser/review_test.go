@@ -45,7 +45,7 @@ func TestFirstScreen(t *testing.T) {
 		"two": scorecardtest.Run(scorecardtest.Three()[:2]...), "ten": scorecardtest.Run(scorecardtest.Ten()...),
 		"server": scorecardtest.Machine(64),
 	} {
-		run.RanksByStore, run.Caveats = true, []string{"Pinning slows rwmutex (2.6× on txn); compare with -pinned=false."}
+		run.Caveats = []string{"Pinning slows rwmutex (2.6× on txn); compare with -pinned=false."}
 		for _, work := range []string{"0", "5us", "20us", "100us"} {
 			for _, row := range run.Store {
 				row.Params = append(slices.Clone(row.Params), result.Param{Key: "work", Value: work})

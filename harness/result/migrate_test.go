@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestDerivedRowFacts(t *testing.T) {
@@ -22,7 +23,9 @@ func TestDerivedRowFacts(t *testing.T) {
 			Defaults: "/ops=4/reads=95/skew=0.99/rows=100000/aborts=0/readers=0/flush=0"}},
 		{Row{Workload: "shop-reduced", Metrics: replayed, Facts: RowFacts{Kind: KindTrace}}, RowFacts{Kind: KindTrace}},
 	} {
-		if got := c.row.About(); got != c.want {
+		r := &Run{Rows: []Row{c.row}}
+		r.migrate()
+		if got := r.Rows[0].Facts; got != c.want {
 			t.Errorf("%s: %+v, want %+v", c.row.Workload, got, c.want)
 		}
 	}
@@ -34,41 +37,57 @@ func TestDerivedDesignFacts(t *testing.T) {
 	r.Designs = Designs{{Variant: "epoch-mine", Source: "1"}, {Variant: "basic", Source: "2"},
 		{Variant: "engine", Source: "3", SessionsOnly: true}, {Variant: "osic", SessionsOnly: true},
 		{Variant: "epoch-new", Facts: DesignFacts{Family: "other"}}}
-	const sizes = "/block=64/padding=true/shards=8"
 	const all = "core.Manager,core.GroupCommitter,core.KeyReserver,core.Retainer," +
 		"core.Pinner,core.Recoverer,core.Serializer"
 	for variant, want := range map[string]DesignFacts{
-		"epoch-tsc/padding=false": {Family: "epoch", Defaults: sizes},
-		"sharded/shards=4":        {Family: "sharded", Defaults: sizes},
+		"epoch-tsc/padding=false": {Family: "epoch", Defaults: "/padding=true"},
+		"sharded/shards=4":        {Family: "sharded", Defaults: "/shards=8"},
 		"epoch-mine":              {Family: "epoch-mine"},
 		"basic":                   {Family: "basic", Lacks: "core.GroupCommitter,core.Retainer"},
 		"engine":                  {Family: "engine", Lacks: all, Adapted: true},
-		"osic":                    {Family: "osic", Defaults: sizes, Lacks: all},
+		"osic":                    {Family: "osic", Lacks: all},
 		"epoch-new":               {Family: "other"},
 	} {
-		if got := r.AboutVariant(variant); got != want {
+		r.Checks = []Check{{Variant: variant}}
+		r.migrate()
+		if got := r.Designs.Of(variant).Facts; got != want {
 			t.Errorf("%s: %+v, want %+v", variant, got, want)
 		}
 	}
 }
 
 func TestDerivedRunFacts(t *testing.T) {
-	for _, c := range []struct {
-		flags, caveat string
-		want          RunFacts
-	}{
-		{"-pace max -costs=false", "", RunFacts{}},
-		{"-pace 1x", "Pinning slows x (2× on txn); compare with -pinned=false.", RunFacts{Paced: true,
-			PinningChecked: true}},
-		{"--pace=2x -costs", "shop-reduced has no savepoints or SSI for any variant.", RunFacts{Paced: true,
-			Costs: true, Reduces: true}},
+	for flags, want := range map[string]RunFacts{
+		"-pace max -costs=false": {}, "-pace 1x": {Paced: true}, "--pace=2x -costs -quick": {Paced: true, Costs: true},
+		"-workload txn -variant=epoch": {Named: true, OwnVariants: true}, "-trace=shop": {Named: true}, "-workload=": {},
 	} {
-		r := &Run{Xbench: "v1", Command: strings.Fields(c.flags), Caveats: []string{c.caveat}, Rows: []Row{{}}}
-		if c.want.Builds = []string{"v1"}; !reflect.DeepEqual(r.About(), c.want) {
-			t.Errorf("%s: %+v, want %+v", c.flags, r.About(), c.want)
+		r := &Run{Xbench: "v1", Command: strings.Fields(flags), Finished: time.Time{}.Add(3 * time.Minute)}
+		r.Endurance = []Endurance{{Variant: "epoch", Seconds: 60}}
+		want.Builds, want.Duration = []string{"v1"}, 120
+		if r.migrate(); !reflect.DeepEqual(r.Facts, want) {
+			t.Errorf("%s: %+v, want %+v", flags, r.Facts, want)
 		}
-		if r.Facts = new(RunFacts); !reflect.DeepEqual(r.About(), RunFacts{}) {
-			t.Errorf("%s: the recorded facts became %+v", c.flags, r.About())
+		r.Facts = RunFacts{CountsLag: true}
+		if r.migrate(); !reflect.DeepEqual(r.Facts, RunFacts{CountsLag: true}) {
+			t.Errorf("%s: the recorded facts became %+v", flags, r.Facts)
+		}
+	}
+}
+
+func TestOlderLagsHaveGaps(t *testing.T) {
+	for variant, want := range map[string][2]bool{
+		"sharded": {false, false}, "epoch-tsc": {true, false}, "osic": {true, false}, "mine": {true, true},
+	} {
+		for _, counts := range []bool{false, true} {
+			r := &Run{Rows: []Row{{Variant: variant}}}
+			r.Designs = Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "mine", Source: "1"}}
+			r.Endurance, r.Facts.CountsLag = []Endurance{{Variant: variant}}, counts
+			if r.migrate(); counts {
+				want = [2]bool{}
+			}
+			if got := [2]bool{r.Rows[0].Facts.LagHasGaps, r.Endurance[0].LagHasGaps}; got != want {
+				t.Errorf("%s, counted %v: the row and the endurance run have gaps: %v", variant, counts, got)
+			}
 		}
 	}
 }
