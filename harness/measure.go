@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
@@ -250,7 +251,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		switch {
 		case errors.Is(err, workload.ErrUnsupported):
 			c.dropped = true
-			m.rec.Skip(result.Skip{Variant: c.row.Variant, Workload: c.row.FullName(), Lacks: workload.Lacks(err)})
+			m.rec.Skip(evidence.Skip{Variant: c.row.Variant, Workload: c.row.FullName(), Lacks: workload.Lacks(err)})
 			if workload.Lacks(err) != "core.Manager" { // the summary says that once, not for every workload
 				m.note("%s does not run %s: %v", c.row.Variant, c.load.Name(), err)
 			}
@@ -290,7 +291,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		case try == maxTries:
 			m.note("%s finished no %s within %v: left out", c.row.Name(), c.row.Unit, window)
 			if _, long := c.load.(interface{ LongSamples() }); long { // a user's mix can prevent every commit
-				m.rec.Skip(result.Skip{Variant: c.row.Variant, Workload: c.row.FullName(), Lacks: format.Commits})
+				m.rec.Skip(evidence.Skip{Variant: c.row.Variant, Workload: c.row.FullName(), Lacks: format.Commits})
 			}
 			c.dropped = true
 			return nil
@@ -334,7 +335,7 @@ func (c *cell) add(out *sliceResult, k kind, clock pin.Clock) (markBusy func()) 
 				h.Merge(s.Histogram(op))
 			}
 			if h.TotalCount() > 0 {
-				c.row.Latencies = append(c.row.Latencies, result.NewLatency(op.String(), h, clock.Nanoseconds))
+				c.row.Latencies = append(c.row.Latencies, NewLatency(op.String(), h, clock.Nanoseconds))
 			}
 		}
 		return func() { slice.Busy = true }

@@ -96,7 +96,7 @@ func mustMeasure(t *testing.T, cfg Config) *result.Run {
 
 func newRecorder(t *testing.T, dir string, cfg Config) *result.Recorder {
 	t.Helper()
-	rec, err := result.Create(dir, result.Run{Env: result.ReadEnv(pin.ReadTopology(), cfg.Clock)})
+	rec, err := result.Create(dir, result.Run{Env: ReadEnv(pin.ReadTopology(), cfg.Clock)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -151,7 +151,7 @@ func (r *responding) finished(clock pin.Clock) result.Response {
 	if len(out.Slices) == 0 {
 		out, hist = merge(func(result.Slice) bool { return true })
 	}
-	out.Latency = result.NewLatency("request", hist, clock.Nanoseconds)
+	out.Latency = NewLatency("request", hist, clock.Nanoseconds)
 	for i := 0; r.typical && i < len(out.Latency.Quantiles); i++ {
 		q := &out.Latency.Quantiles[i]
 		var times []float64

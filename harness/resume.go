@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
 
@@ -41,7 +42,7 @@ func adopt(groups []group, rows []result.Row) {
 
 // keepFailures drops the rows that failed before an interruption, and returns their
 // errors. A second attempt could miss a rare violation.
-func keepFailures(groups []group, failures []result.Failure) (errs []error) {
+func keepFailures(groups []group, failures []evidence.Failure) (errs []error) {
 	for _, f := range failures {
 		errs = append(errs, fmt.Errorf("%s: %s", f.Row, f.Error))
 		for _, c := range slices.Concat(groups...) {

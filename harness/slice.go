@@ -238,7 +238,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 		// which ops per second is the sum of their rates.
 		out.slice.Seconds = float64(out.slice.Ops) / rate
 	}
-	out.slice.Contamination = result.NewContamination(wall, r.threads, usages, process, machine)
+	out.slice.Contamination = newContamination(wall, r.threads, usages, process, machine)
 	out.slice.Contamination.Moved = moved
 	if r.crowded() {
 		out.slice.CPUs = cmp.Or(len(r.cpus), runtime.GOMAXPROCS(0))

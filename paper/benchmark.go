@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/perf/benchfmt"
 
-	"xidlab/harness/evidence"
+	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/pin"
@@ -26,7 +26,7 @@ import (
 )
 
 // Some figures come from Go benchmarks instead of xbench. The file of such a step has the output of go test, after
-// a first line with originPrefix and an evidence.Origin in JSON.
+// a first line with originPrefix and an result.Origin in JSON.
 const (
 	benchmarkSuffix = "-benchmark.txt"
 	originPrefix    = "# "
@@ -44,7 +44,7 @@ type benchmarkLine struct {
 // runBenchmark measures the step, and replaces its old file in dir. A failed or interrupted run replaces nothing.
 func (s *step) runBenchmark(ctx context.Context, root, dir string, old *file, stderr io.Writer) error {
 	top := pin.ReadTopology()
-	origin := evidence.Origin{Command: s.command(dir), Started: time.Now().UTC(), Env: result.ReadEnv(top, pin.NewClock())}
+	origin := result.Origin{Command: s.command(dir), Started: time.Now().UTC(), Env: harness.ReadEnv(top, pin.NewClock())}
 	origin.Xbench = revision.Of(root)
 	origin.Env.GOMAXPROCS = len(top.Order()) // as xbench records it, or a CPU quota would give another fingerprint
 	var output bytes.Buffer

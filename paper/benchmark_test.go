@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
+	"xidlab/harness/result"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 )
@@ -102,7 +102,7 @@ func TestBenchmarkOfAnotherMachineIsRefused(t *testing.T) {
 	for cpu, want := range map[string]string{sample.Machine.CPU: "", "Another": "two machines"} {
 		dir := filepath.ToSlash(t.TempDir())
 		sampleResults(t, dir)
-		origin := evidence.Origin{Command: plan[slices.Index(order(), "rivals")].command(dir), Env: sample.Machine}
+		origin := result.Origin{Command: plan[slices.Index(order(), "rivals")].command(dir), Env: sample.Machine}
 		origin.Env.CPU = cpu
 		header, err := json.Marshal(origin)
 		if err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strconv"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
 
@@ -80,7 +81,7 @@ func (e *engine) shareOf(c *call, s style, is func(result.Slice) bool) (value, e
 }
 
 // aboutMachine is what there is to say of a machine, by key.
-func aboutMachine(env result.Env) [][2]string {
+func aboutMachine(env evidence.Env) [][2]string {
 	return [][2]string{
 		{"cpu", env.CPU}, {"cpus", strconv.Itoa(env.CPUs())}, {"smt", env.SMT}, {"nodes", strconv.Itoa(env.Nodes)},
 		{"caches", env.Caches}, {"governor", env.Governor}, {"turbo", env.Turbo}, {"hypervisor", env.Hypervisor},

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
+	"xidlab/harness/result"
 	"xidlab/internal/test/testfile"
 )
 
@@ -23,12 +23,12 @@ func TestPack(t *testing.T) {
 		if err := pack(f.path, packed); err != nil {
 			t.Fatal(err)
 		}
-		if run, found, err := evidence.Open(packed); err != nil || !reflect.DeepEqual(run, f.run) || !reflect.DeepEqual(found, f.evidence) {
+		if run, found, err := result.Open(packed); err != nil || !reflect.DeepEqual(run, f.run) || !reflect.DeepEqual(found, f.evidence) {
 			t.Errorf("%s differs from the original: %v", packed, err)
 		}
 		content := testfile.Read(t, packed)
 		testfile.Write(t, packed, content[:len(content)/2])
-		if _, _, err := evidence.Open(packed); err == nil || !strings.Contains(err.Error(), "damaged") {
+		if _, _, err := result.Open(packed); err == nil || !strings.Contains(err.Error(), "damaged") {
 			t.Errorf("%s, cut off: %v", packed, err)
 		}
 	}

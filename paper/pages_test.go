@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
+	"xidlab/harness/result"
 )
 
 func TestResultsPageNamesEveryCommit(t *testing.T) {
 	s := new(store)
 	for i, commit := range []string{"aaa", "aaa", "bbb+", ""} {
-		s.files = append(s.files, &file{Origin: evidence.Origin{Xbench: commit}, step: &plan[i]})
+		s.files = append(s.files, &file{Origin: result.Origin{Xbench: commit}, step: &plan[i]})
 	}
 	page := string(resultsPage(s, defaultResults))
 	for _, want := range []string{

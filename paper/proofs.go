@@ -115,7 +115,7 @@ func isolated(f *file, c *call, s style) (value, error) {
 	var levels []string
 	for _, x := range f.evidence.Isolation.Subjects {
 		for _, l := range x.Levels {
-			if !chosen(level, l.Name, &levels) || l.Unsupported() {
+			if !chosen(level, l.Name, &levels) || !l.Supported {
 				continue
 			}
 			t["transactions"] += l.Committed

@@ -96,6 +96,7 @@ func sampleResults(t testing.TB, dir string) {
 	if err := json.Unmarshal([]byte(testfile.Read(t, "../cli/internal/predict/profiles/lab.json")), &profile); err != nil {
 		t.Fatal(err)
 	}
+	profile.Validated.Cores = 64
 	curve := func(variant string, one, many float64) evidence.Curve {
 		return evidence.Curve{Variant: variant, Workload: "txn", Points: []evidence.Point{{Cores: 1, Rate: one, Low: one, High: one}, {Cores: 64, Rate: many, Low: many, High: many}}}
 	}
@@ -130,7 +131,7 @@ func sampleResults(t testing.TB, dir string) {
 		}},
 	} {
 		f.Xbench, f.Started, f.Finished, f.Env = "v0.1.0", sample.Started, sample.Started.Add(90*time.Second), sample.Machine
-		if _, err := f.Write(dir); err != nil {
+		if _, err := result.SaveEvidence(f, dir); err != nil {
 			t.Fatal(err)
 		}
 	}

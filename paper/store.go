@@ -28,7 +28,7 @@ type store struct {
 
 // A file is one result: a run, evidence, or the output of a Go benchmark.
 type file struct {
-	evidence.Origin
+	result.Origin
 	path     string // with the folder, by slashes
 	step     *step
 	run      *result.Run
@@ -116,11 +116,11 @@ func (s *store) add(machine, name string) error {
 }
 
 func openResult(at string) (*file, error) {
-	run, found, err := evidence.Open(at)
+	run, found, err := result.Open(at)
 	if err != nil {
 		return nil, err
 	}
-	return &file{Origin: evidence.OriginOf(run, found), path: at, run: run, evidence: found}, nil
+	return &file{Origin: result.OriginOf(run, found), path: at, run: run, evidence: found}, nil
 }
 
 // baseOf returns the path of a JSON file without its extensions.

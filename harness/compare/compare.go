@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
@@ -322,7 +323,7 @@ func (c *Comparison) warn(runs ...*result.Run) {
 	for _, l := range c.Lines {
 		variants = append(variants, l.Variant)
 	}
-	var designs result.Designs
+	var designs evidence.Designs
 	unmatched := slices.Concat(c.OnlyA, c.OnlyB)
 	for _, r := range runs {
 		designs = append(designs, r.Designs...)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/pin"
 )
@@ -39,7 +40,7 @@ func spoilt(r result.Row, slices ...int) result.Row {
 }
 
 func run(rows ...result.Row) *result.Run {
-	return &result.Run{Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Rows: rows, Env: result.Env{CPU: "x", Online: "0-1", Allowed: "0-1"}}
+	return &result.Run{Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Rows: rows, Env: evidence.Env{CPU: "x", Online: "0-1", Allowed: "0-1"}}
 }
 
 // times returns a slow drift of the machine, times a factor.
@@ -322,7 +323,7 @@ func TestWrite(t *testing.T) {
 func TestUnmatchedModelIsLabelled(t *testing.T) {
 	old := run(row("txn", "epoch", 1, times(1, 20)...))
 	newer := run(row("txn", "epoch", 1, times(1, 20)...), row("txn", "procarray", 1, times(1, 20)...))
-	newer.Designs = result.Designs{{Variant: "procarray", Models: "PostgreSQL 14"}}
+	newer.Designs = evidence.Designs{{Variant: "procarray", Models: "PostgreSQL 14"}}
 	c, err := Runs(old, newer, Options{Confidence: 0.95, Margin: 0.05})
 	if err != nil {
 		t.Fatal(err)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
@@ -121,6 +122,6 @@ func without(row *result.Row) string {
 }
 
 // difference says how two machines differ.
-func difference(a, b result.Env) string {
+func difference(a, b evidence.Env) string {
 	return cmp.Or(format.First(a.Differences(b), 5), "none")
 }

@@ -5,13 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
 )
 
 // onEightCPUs returns a run with these thread counts of each workload.
 func onEightCPUs(procs int, counts map[string][]int) *result.Run {
-	r := &result.Run{Env: result.Env{Allowed: "0-7", GOMAXPROCS: 8}, Stages: result.Stages{Facts: result.RunFacts{Procs: procs}}}
+	r := &result.Run{Env: evidence.Env{Allowed: "0-7", GOMAXPROCS: 8}, Stages: result.Stages{Facts: result.RunFacts{Procs: procs}}}
 	for workload, list := range counts {
 		for _, threads := range list {
 			r.Rows = append(r.Rows, scorecardtest.Row("epoch", workload, threads, 3, 1))

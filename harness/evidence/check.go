@@ -3,8 +3,6 @@ package evidence
 import (
 	"errors"
 	"fmt"
-
-	"xidlab/harness/result"
 )
 
 // Check is the result of xbench check, which records and checks histories of real threads.
@@ -56,10 +54,10 @@ type Checked struct {
 	Lacks       []string     `json:"lacks,omitempty"`       // optional interfaces of package core that the manager lacks; their operations were skipped
 
 	// These say how far the scale check went. They are 0 if it did not run.
-	Workers   int         `json:"workers,omitempty"`
-	Readers   int         `json:"readers,omitempty"`    // open at once
-	ReaderAge int         `json:"reader_age,omitempty"` // of the oldest, in commits
-	Ages      result.Ages `json:"ages,omitzero"`
+	Workers   int  `json:"workers,omitempty"`
+	Readers   int  `json:"readers,omitempty"`    // open at once
+	ReaderAge int  `json:"reader_age,omitempty"` // of the oldest, in commits
+	Ages      Ages `json:"ages,omitzero"`
 }
 
 // Conformance counts the checks of the conformance suite.
@@ -93,4 +91,12 @@ func (c *Check) check() error {
 		}
 	}
 	return nil
+}
+
+// Ages count the later transactions that each thing has outlasted in the scale check. One that was not aged has 0.
+type Ages struct {
+	Writer int `json:"writer,omitempty"`
+	Abort  int `json:"abort,omitempty"`
+	Pin    int `json:"pin,omitempty"`
+	Commit int `json:"commit,omitempty"` // that has not finished
 }

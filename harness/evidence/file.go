@@ -2,11 +2,9 @@ package evidence
 
 import (
 	"time"
-
-	"xidlab/harness/result"
 )
 
-// Schema is the version of the files that this package writes, and the only one that it reads. It
+// Schema is the version of the files that package result writes, and the only one that it reads. It
 // changes whenever the meaning of a field changes.
 const Schema = 1
 
@@ -28,16 +26,16 @@ var Kinds = []string{KindExplore, KindMistakes, KindMutants, KindCheck, KindIsol
 
 // A File is the result of one command. Of its result fields, only the one that matches Kind is set.
 type File struct {
-	Schema   int        `json:"schema"`
-	Kind     string     `json:"kind"`
-	Xbench   string     `json:"xbench"`  // version of the xbench that wrote the file
-	Command  []string   `json:"command"` // the command line, for repeating the run
-	Started  time.Time  `json:"started"`
-	Finished time.Time  `json:"finished,omitzero"`
-	Partial  bool       `json:"partial"` // incomplete because of an interruption or an error
-	Env      result.Env `json:"env"`
+	Schema   int       `json:"schema"`
+	Kind     string    `json:"kind"`
+	Xbench   string    `json:"xbench"`  // version of the xbench that wrote the file
+	Command  []string  `json:"command"` // the command line, for repeating the run
+	Started  time.Time `json:"started"`
+	Finished time.Time `json:"finished,omitzero"`
+	Partial  bool      `json:"partial"` // incomplete because of an interruption or an error
+	Env      Env       `json:"env"`
 
-	Designs result.Designs `json:"designs,omitempty"`
+	Designs Designs `json:"designs,omitempty"`
 
 	Explore   *Explore   `json:"explore,omitempty"`
 	Mutants   *Mutants   `json:"mutants,omitempty"`

@@ -38,10 +38,6 @@ type Level struct {
 	Skipped    []string  `json:"skipped,omitempty"` // workloads that need a capability which the manager lacks
 }
 
-// Unsupported reports whether the manager could run no workload at this level. Prefer it to the
-// Supported field: in older files, that field is false even if only one workload was skipped.
-func (l *Level) Unsupported() bool { return !l.Supported && l.Runs == 0 }
-
 // An Anomaly is one kind of anomaly that was seen.
 type Anomaly struct {
 	Name      string   `json:"name"`      // "G2-item", "lost-update", ...

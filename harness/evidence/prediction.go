@@ -6,13 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"xidlab/harness/result"
-	"xidlab/internal/machine"
 )
-
-// A Profile describes a simulated machine; go doc xidlab/internal/machine Profile explains its fields.
-type Profile = machine.Profile
 
 // A Prediction is the throughput of variants on a simulated machine. Nothing in it was measured.
 type Prediction struct {
@@ -21,10 +15,10 @@ type Prediction struct {
 	Seeds   int     `json:"seeds"` // number of simulations of each point, each with its own seed
 	Length  float64 `json:"length"`
 
-	Curves   []Curve          `json:"curves"`
-	Skipped  []result.Skip    `json:"skipped,omitempty"`
-	Failures []result.Failure `json:"failures,omitempty"` // a variant that failed has no curve for that workload
-	Withheld []Withheld       `json:"withheld,omitempty"`
+	Curves   []Curve    `json:"curves"`
+	Skipped  []Skip     `json:"skipped,omitempty"`
+	Failures []Failure  `json:"failures,omitempty"` // a variant that failed has no curve for that workload
+	Withheld []Withheld `json:"withheld,omitempty"`
 
 	// Others has the workloads with work on further machines. Failures includes those that were found there.
 	Others []*Prediction `json:"others,omitempty"`
@@ -57,11 +51,7 @@ type Curve struct {
 	Work time.Duration `json:"work_ns,omitempty"`
 }
 
-// hypothetical reports whether the machine cannot run what the curve shows. A file without the
-// field [Curve.Hypothetical] is judged by the names of its machine and variant.
-func (p *Prediction) hypothetical(c Curve) bool {
-	return c.Hypothetical || p.Machine.Name == "graviton2" && c.Variant == "epoch-tsc"
-}
+func (c Curve) hypothetical() bool { return c.Hypothetical }
 
 // A Point is the predicted number of operations per second, of all cores together.
 type Point struct {
@@ -190,7 +180,7 @@ func CrossoverOf(curves []Curve) (x Crossover, ok bool) {
 // Crossover is [CrossoverOf] for curves of p. It also counts the variants without any figure as ended,
 // and leaves the hypothetical curves out.
 func (p *Prediction) Crossover(curves []Curve) (Crossover, bool) {
-	x, ok := CrossoverOf(slices.DeleteFunc(slices.Clone(curves), p.hypothetical))
+	x, ok := CrossoverOf(slices.DeleteFunc(slices.Clone(curves), Curve.hypothetical))
 	for _, w := range p.Withheld {
 		if ok && w.Workload == curves[0].Workload && !slices.ContainsFunc(curves, func(c Curve) bool { return c.Variant == w.Variant }) {
 			x.Ended = append(x.Ended, w.Variant)

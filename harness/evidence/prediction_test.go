@@ -2,14 +2,7 @@ package evidence
 
 import (
 	"testing"
-
-	"xidlab/internal/machine"
 )
-
-var sampleProfile = Profile{
-	Name: "m", Levels: []machine.Level{{Cores: 2, Transfer: 1}}, Hold: 1, Share: 1, Spin: 1, Signal: 1, Wake: 1, Switch: 1, Yield: 1, Counter: 1,
-	Costs: machine.Work{Op: 1, Call: 1, Atomic: 1, Line: 1, Alloc: 1, AllocLine: 1, Map: 1}, Band: 2,
-}
 
 func TestCrossover(t *testing.T) {
 	curve := func(variant string, rates ...float64) Curve {

@@ -23,8 +23,8 @@ func (p *Prediction) Describe() string {
 }
 
 // Remark returns " (hypothetical)" for the name of a curve that the machine cannot run, and else "".
-func (p *Prediction) Remark(c Curve) string {
-	if p.hypothetical(c) {
+func (c Curve) Remark() string {
+	if c.Hypothetical {
 		return " (hypothetical)"
 	}
 	return ""
@@ -81,7 +81,7 @@ func (f *File) PredictionCaveats() (sentences []string) {
 	for _, on := range slices.Concat([]*Prediction{p}, p.Others) {
 		all = append(all, on.Curves...)
 		for _, curves := range groupBy(on.Curves, func(c Curve) string { return c.Variant }) {
-			if slices.ContainsFunc(curves, on.hypothetical) {
+			if slices.ContainsFunc(curves, Curve.hypothetical) {
 				sentences = append(sentences, fmt.Sprintf("%s is hypothetical, and is not ranked: %s has no time stamp counter that it can use, so there it would run on the logical clock.", curves[0].Variant, on.Machine.Name))
 			}
 		}

@@ -41,7 +41,7 @@ type Case struct {
 	Measured  float64 `json:"measured_rate"`
 	Predicted float64 `json:"predicted_rate"`
 	Fitted    bool    `json:"fitted"`            // the case was used to fit the profile, so it is excluded from validation
-	Private   bool    `json:"private,omitempty"` // in older files: the threads share no memory, and the case was not simulated
+	Private   bool    `json:"private,omitempty"` // the threads share no memory, and the case was not simulated
 	Locks     bool    `json:"locks,omitempty"`   // goroutines wait for a Mutex or RWMutex; in a run, for one that is taken very often
 
 	// Samples is the number behind Measured, or 0 if it is unknown. Low and High are the ends of its
@@ -77,9 +77,6 @@ func (t *Trial) Judged() Cases {
 func (cases Cases) Without(drop func(Case) bool) Cases {
 	return slices.DeleteFunc(slices.Clone(cases), drop)
 }
-
-// Contended returns the cases whose threads share a cache line.
-func (cases Cases) Contended() Cases { return cases.Without(func(c Case) bool { return c.Private }) }
 
 // GroupBy splits the cases by a key, in order of appearance.
 func (cases Cases) GroupBy(key func(Case) string) []Cases { return groupBy(cases, key) }

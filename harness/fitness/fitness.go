@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/result"
+	"xidlab/harness/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/pin"
 )
@@ -36,7 +36,7 @@ type Finding struct {
 // A Machine holds the inputs of the checks.
 type Machine struct {
 	Root     fs.FS // the file system root that contains proc and sys
-	Env      result.Env
+	Env      evidence.Env
 	Topology pin.Topology
 	PinErr   error // the error from trying to pin to each CPU
 	// Pause idles for about a second. External load is measured during the pause.

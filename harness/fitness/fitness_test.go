@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"xidlab/harness/result"
+	"xidlab/harness/evidence"
 	"xidlab/internal/pin"
 )
 
@@ -30,7 +30,7 @@ func fit() (Machine, fstest.MapFS) {
 	}
 	m := Machine{
 		Root:     files,
-		Env:      result.Env{Turbo: "off", Hypervisor: "none", Quota: "none", Nodes: 1, Clock: "tsc"},
+		Env:      evidence.Env{Turbo: "off", Hypervisor: "none", Quota: "none", Nodes: 1, Clock: "tsc"},
 		Topology: pin.Topology{CPUs: []pin.CPU{{ID: 0, Core: 0}, {ID: 1, Core: 1}, {ID: 7, Core: 3}}, Allowed: []int{0, 1}, SMT: "off"},
 	}
 	m.Pause = func() { files["proc/stat"] = files["after"] }
@@ -127,7 +127,7 @@ func TestUnfit(t *testing.T) {
 
 func TestNothingIsKnown(t *testing.T) {
 	m := Machine{
-		Root: fstest.MapFS{}, Env: result.Env{Turbo: "unknown", Hypervisor: "unknown", Quota: "unknown", Nodes: pin.Unknown, Clock: "tsc"},
+		Root: fstest.MapFS{}, Env: evidence.Env{Turbo: "unknown", Hypervisor: "unknown", Quota: "unknown", Nodes: pin.Unknown, Clock: "tsc"},
 		Topology: pin.Topology{CPUs: []pin.CPU{{ID: 0, Core: -1, Package: -1, Node: -1}, {ID: 1, Core: -1, Package: -1, Node: -1}}, SMT: "unknown"},
 		Pause:    func() {},
 	}

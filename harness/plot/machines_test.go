@@ -11,6 +11,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
 )
@@ -118,7 +119,7 @@ func TestStoreHasACurve(t *testing.T) {
 func TestCurveOfAnUnusualRun(t *testing.T) {
 	r := scorecardtest.Machine(4)
 	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-255", "0-255", 256, result.RunFacts{Procs: 4}
-	r.Failures = []result.Failure{{Variant: "mine"}}
+	r.Failures = []evidence.Failure{{Variant: "mine"}}
 	r.Curve = slices.DeleteFunc(r.Curve, func(row result.Row) bool { return row.Workload != "ycsb-a" })
 	c := newDrawing(r).scaling()[0]
 	if count(c) != 12*4 || !strings.Contains(c.subtitle, "ycsb-a") || !strings.Contains(c.caption[1], "limited to 4") {
@@ -200,7 +201,7 @@ func TestWarningHasItsOwnLine(t *testing.T) {
 	for _, coRun := range []float64{1, 0.4} { // the second adds a warning about hollow markers
 		r := runOf(t, "epoch-tsc-logical txn 2 1")
 		r.Rows[0].Slices[0].Contamination.CoRun = coRun
-		r.Designs = result.Designs{{Variant: "epoch-tsc-logical", Fallback: "the counters drift"}}
+		r.Designs = evidence.Designs{{Variant: "epoch-tsc-logical", Fallback: "the counters drift"}}
 		lines := only(Charts(r), "corun")[0].drawnCaption(groupedWidth)
 		if !slices.Contains(lines, r.Designs.Notes(r.Variants())[0]) {
 			t.Errorf("the caption is %q", lines)

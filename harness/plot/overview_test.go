@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
 	"xidlab/internal/test/scorecardtest"
@@ -121,7 +122,7 @@ func TestScorecardBarsHaveTheRatiosOfTheTable(t *testing.T) {
 	for _, top := range []float64{3, 200} {
 		r := scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "mine", Alone: 1, Trace: 1, Store: 0.5},
 			scorecardtest.Design{Name: "readview", Alone: 1, Trace: 1, Store: top})...)
-		r.Designs = result.Designs{{Variant: "mine", Source: "hash"}}
+		r.Designs = evidence.Designs{{Variant: "mine", Source: "hash"}}
 		c := only(Charts(r), "scorecard")[0]
 		lengths, colours := drawnBars(c)
 		if w, _ := c.size(); len(lengths) != 5 || lengths[0] < 0.7*w {

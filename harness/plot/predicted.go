@@ -92,7 +92,7 @@ func (c *Chart) addMachines(machines []scaling.Machine, looks map[string]look) (
 
 func predictedLines(m scaling.Machine, looks map[string]look) (lines []line) {
 	for _, curve := range m.Curves {
-		l := line{name: curve.Variant, remark: m.Remark(curve), look: looks[curve.Variant]}
+		l := line{name: curve.Variant, remark: curve.Remark(), look: looks[curve.Variant]}
 		if curve.Work > 0 && len(curve.Points) < len(evidence.Longest(m.Curves).Points) { // others may hide that end
 			l.remark += fmt.Sprintf(" (to %d on %s)", curve.Last().Cores, m.Machine.Name)
 		}

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/internal/machine"
 )
 
 func TestEachPanelHasItsMachinesCurves(t *testing.T) {
@@ -13,7 +12,7 @@ func TestEachPanelHasItsMachinesCurves(t *testing.T) {
 	for i, name := range []string{"a", "b", "c"} {
 		rate := 1e6 * float64(i+1)
 		all = append(all, &evidence.Prediction{
-			Machine: evidence.Profile{Name: name, Levels: []machine.Level{{Cores: 2}}},
+			Machine: evidence.Profile{Name: name, Levels: []evidence.CoreGroup{{Cores: 2}}},
 			Curves: []evidence.Curve{{Variant: "v", Workload: "w", Work: 1,
 				Points: []evidence.Point{{Cores: 1, Rate: rate, Low: rate / 2, High: 2 * rate}}}},
 			Withheld: []evidence.Withheld{{Workload: "w", Reason: "it is busy"}, {Workload: "x", Reason: "elsewhere"}},

@@ -36,7 +36,7 @@ func predictedSlide(page Chart, f *evidence.File, looks map[string]look) *Chart 
 	}
 	var shown []string
 	for _, curve := range m.Curves {
-		if shown = append(shown, curve.Variant); m.Remark(curve) != "" {
+		if shown = append(shown, curve.Variant); curve.Remark() != "" {
 			c.caveat(curve.Variant + " is hypothetical, as this machine lacks its clock.")
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
 
@@ -13,7 +14,7 @@ func sampleRun(threads ...int) *result.Run {
 	r := &result.Run{
 		Schema: result.Schema, Xbench: "v0", Seed: 1,
 		Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
-		Env: result.Env{
+		Env: evidence.Env{
 			OS: "linux", Arch: "amd64", CPU: "AMD EPYC 7R13 Processor", Online: "0-1", Allowed: "0-1",
 			Kernel: "6.1.0", Go: "go1.26.0", GOMAXPROCS: 2,
 		},

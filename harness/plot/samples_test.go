@@ -8,6 +8,7 @@ import (
 
 	"gonum.org/v1/plot/vg"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/verdict"
 )
@@ -52,7 +53,7 @@ func TestTheMainDesignsStandOut(t *testing.T) {
 		cases = append(cases, v+" txn 1 1", v+" txn 2 1")
 	}
 	r := repeated(runOf(t, strings.Join(cases, ",")), 2)
-	r.Designs, r.Facts = result.Designs{{Variant: "mine", Source: "1"}}, result.RunFacts{Baseline: "readview"}
+	r.Designs, r.Facts = evidence.Designs{{Variant: "mine", Source: "1"}}, result.RunFacts{Baseline: "readview"}
 	order := func(r *result.Run) (text string) {
 		for _, l := range Charts(r)[0].panels[0].minorFirst {
 			text += fmt.Sprint(" ", l.name, map[bool]string{true: "-"}[l.minor])

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/test/scorecardtest"
@@ -57,7 +58,7 @@ func TestEveryPlotOfAnExcludedVariantSaysSo(t *testing.T) {
 
 func TestSlideAndCurveOfADefaultRun(t *testing.T) {
 	r := scorecardtest.Run()
-	r.Designs = result.Designs{{Variant: "mine", Source: "hash"}}
+	r.Designs = evidence.Designs{{Variant: "mine", Source: "hash"}}
 	for i, variant := range strings.Fields("rwmutex mine d c b a") {
 		r.Store = append(r.Store, scorecardtest.Row(variant, "ycsb-a", 2, 12, float64(1+i)))
 		for _, work := range []string{"0", "20us"} {

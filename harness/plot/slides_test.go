@@ -9,7 +9,6 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
-	"xidlab/internal/machine"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -58,7 +57,7 @@ func TestCategoriesAreBars(t *testing.T) {
 }
 
 func TestTheSlideOfAPredictionHasFewLines(t *testing.T) {
-	p := &evidence.Prediction{Machine: evidence.Profile{Name: "chip", Levels: []machine.Level{{Cores: 8}}}}
+	p := &evidence.Prediction{Machine: evidence.Profile{Name: "chip", Levels: []evidence.CoreGroup{{Cores: 8}}}}
 	gains := map[string]float64{"rwmutex": 2, "sharded": 7.7, "epoch": 8, "mine": 7.2}
 	for _, v := range append(slices.Clone(familiar), "mine") {
 		c := evidence.Curve{Variant: v, Workload: "w", Unit: "op", Work: 2 * time.Microsecond}
@@ -67,9 +66,9 @@ func TestTheSlideOfAPredictionHasFewLines(t *testing.T) {
 		}
 		p.Curves = append(p.Curves, c)
 	}
-	p.Failures = []result.Failure{{Variant: "broken", Workload: "w"}}
+	p.Failures = []evidence.Failure{{Variant: "broken", Workload: "w"}}
 	p.Withheld = []evidence.Withheld{{Variant: "osic", Workload: "w", From: 16}, {Variant: "mine", Workload: "w", From: 16}}
-	page := Predicted(&evidence.File{Prediction: p, Designs: result.Designs{{Variant: "mine", Source: "1"}}}, nil)[0]
+	page := Predicted(&evidence.File{Prediction: p, Designs: evidence.Designs{{Variant: "mine", Source: "1"}}}, nil)[0]
 	slide, legible := page.Slide()
 	var lines []string
 	for _, l := range slide.panels[0].lines {

@@ -37,7 +37,7 @@ type Variant struct {
 
 // Load reads a result file of any kind. An error is one line and names the file.
 func Load(path string) (File, error) {
-	run, found, err := evidence.Open(path)
+	run, found, err := result.Open(path)
 	return File{Path: path, Run: run, Evidence: found}, err
 }
 
@@ -188,7 +188,7 @@ func measured(files []File) File {
 	return files[0]
 }
 
-func (f File) origin() evidence.Origin { return evidence.OriginOf(f.Run, f.Evidence) }
+func (f File) origin() result.Origin { return result.OriginOf(f.Run, f.Evidence) }
 
 // line is how it was made, for a shell.
 func (f File) line() string {

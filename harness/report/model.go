@@ -91,7 +91,7 @@ func New(files []File, o Options) (*Report, error) {
 // code, runs that compare variants, runs without oversubscription, and
 // more workloads, variants, store cases and samples.
 func byRelevance(runs []*result.Run) []*result.Run {
-	var newest result.Designs
+	var newest evidence.Designs
 	for _, r := range runs {
 		newest = append(newest, r.Designs...)
 	}
@@ -142,7 +142,7 @@ func (m *model) name(known []Variant) {
 }
 
 // designs returns the descriptions of the main run, then those of all files, newest first.
-func (m *model) designs() (all result.Designs) {
+func (m *model) designs() (all evidence.Designs) {
 	if len(m.runs) > 0 {
 		all = slices.Clone(m.runs[0].Designs)
 	}

@@ -131,7 +131,7 @@ func TestViolationStaysUntilTheVariantPasses(t *testing.T) {
 		f.Started = f.Started.Add(time.Duration(i) * time.Second)
 		f.Check.Subjects = f.Check.Subjects[:1]
 		f.Check.Subjects[0].Subject, f.Check.Subjects[0].Violation = c.subject, c.violation
-		path, err := f.Write(dir)
+		path, err := result.SaveEvidence(f, dir)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -175,7 +175,7 @@ func TestWhichRunDecides(t *testing.T) {
 	}
 	full, interrupted, failed := run(three), run(three), run(three)
 	interrupted.Partial, failed.Partial = true, true
-	failed.Failures = []result.Failure{{Variant: "epoch", Workload: "txn", Threads: 2, Error: "lost commit"}}
+	failed.Failures = []evidence.Failure{{Variant: "epoch", Workload: "txn", Threads: 2, Error: "lost commit"}}
 	for name, c := range map[string]struct {
 		newer, older *result.Run
 		want         string

@@ -6,15 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
-	"xidlab/harness/result"
 )
 
 // The model loses overall, and wins only at a thread count that the summary leaves out.
 func TestEveryWinOverEpochIsListed(t *testing.T) {
 	for samples, want := range map[int]string{20: "Significantly higher", 3: "Ahead, but"} {
 		run := sample.Run()
-		run.Designs = result.Designs{{Variant: "sharded", Models: "Some DB"}}
+		run.Designs = evidence.Designs{{Variant: "sharded", Models: "Some DB"}}
 		for i, ns := range []float64{60, 10, 60} {
 			sample.Add(run, sample.Work{Workload: "txn", Threads: 1 << i, Slices: samples, Times: map[string]float64{"rwmutex": 90, "sharded": ns, "epoch": 20}})
 		}

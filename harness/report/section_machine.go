@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
 
@@ -38,7 +39,7 @@ func (m *model) machine() *Section {
 	return s
 }
 
-func (m *model) listFiles(machine result.Env) *Table {
+func (m *model) listFiles(machine evidence.Env) *Table {
 	t := &Table{Caption: "Result files, newest first. `xbench plot -kind corun` shows the external load on each case."}
 	t.column("File", "Command", "Started", "xbench", "Unreliable cases")
 	for _, f := range m.files {

@@ -7,7 +7,6 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/scaling"
 	"xidlab/internal/tabulate"
@@ -20,7 +19,7 @@ func (m *model) predicted() *Section {
 	if f == nil {
 		s.note("Not predicted: run " + code("xbench predict"+m.with()) + ".")
 	} else {
-		m.curves(s, scaling.Validated(f))
+		m.curves(s, f)
 	}
 	if v := m.newest(evidence.KindValidation); v != nil {
 		s.add(Heading{"validation", "Errors of the simulation"}, validationTable(v))
@@ -33,7 +32,7 @@ func (m *model) predicted() *Section {
 // predictedAnswer returns the first sentence of the newest prediction, or nothing.
 func (m *model) predictedAnswer() []string {
 	if f := m.newest(evidence.KindPrediction); f != nil {
-		if leads := scaling.Leads(scaling.Validated(f)); len(leads) > 0 {
+		if leads := scaling.Leads(f); len(leads) > 0 {
 			return []string{scaling.Answer(leads[0]) + " " + scaling.UpperLimit}
 		}
 	}
@@ -87,11 +86,11 @@ func validationTable(f *evidence.File) *Table {
 
 // predictedFailures is [openFailures] for a prediction: the simulated threads ran real code, so
 // its violations stand until a newer prediction passes with at least as many cores.
-func predictedFailures(f File, newer []File) []result.Failure {
+func predictedFailures(f File, newer []File) []evidence.Failure {
 	if f.kind() != evidence.KindPrediction {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(f.Evidence.Prediction.Failures), func(x result.Failure) bool {
+	return slices.DeleteFunc(slices.Clone(f.Evidence.Prediction.Failures), func(x evidence.Failure) bool {
 		passes := func(c evidence.Curve) bool {
 			return c.Variant == x.Variant && c.Workload == x.Workload && c.Last().Cores >= x.Threads
 		}

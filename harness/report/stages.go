@@ -3,13 +3,14 @@ package report
 import (
 	"slices"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"
 )
 
 // shortPasses returns the verdicts of the checks that r passed with the code in designs.
-func shortPasses(r *result.Run, designs result.Designs) map[string]Cell {
+func shortPasses(r *result.Run, designs evidence.Designs) map[string]Cell {
 	if r == nil {
 		return nil
 	}

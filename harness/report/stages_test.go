@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
@@ -15,7 +16,7 @@ import (
 func TestOpensWithScorecard(t *testing.T) {
 	const hostile = "<script>x</script>"
 	run := scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: hostile, Alone: 1, Trace: 1, Store: 1})...)
-	run.Designs = result.Designs{{Variant: "sharded", Models: "SomeDB"}}
+	run.Designs = evidence.Designs{{Variant: "sharded", Models: "SomeDB"}}
 	var html strings.Builder
 	if err := WriteHTML(&html, of(t, run)); err != nil {
 		t.Fatal(err)
@@ -43,11 +44,11 @@ func TestFindingsOfOlderRuns(t *testing.T) {
 		return r
 	}
 	old.Checks[2].Violation = "a race"
-	old.Designs = result.Designs{{Variant: "epoch", Source: "1"}}
+	old.Designs = evidence.Designs{{Variant: "epoch", Source: "1"}}
 	if newer.Designs = old.Designs; !strings.Contains(all(current()), "epoch violates") {
 		t.Error("a short check of the same code resolved a violation")
 	}
-	if newer.Designs = (result.Designs{{Variant: "epoch", Source: "2"}}); !strings.Contains(all(current()), "Choose epoch") {
+	if newer.Designs = (evidence.Designs{{Variant: "epoch", Source: "2"}}); !strings.Contains(all(current()), "Choose epoch") {
 		t.Error("a violation outlasted its fix")
 	}
 	old.Endurance[1].Planned, old.Endurance[1].Stalls = 3600, true

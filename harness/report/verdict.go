@@ -89,7 +89,7 @@ func verdicts(f *evidence.File) map[string]Cell {
 			violation, vacuous, committed := x.Violation, false, 0
 			var skipped []string
 			for _, l := range x.Levels {
-				if l.Unsupported() {
+				if !l.Supported {
 					skipped = append(skipped, l.Name)
 				}
 				vacuous, committed = vacuous || l.Supported && l.Blind, committed+l.Committed
@@ -97,7 +97,7 @@ func verdicts(f *evidence.File) map[string]Cell {
 					violation = cmp.Or(violation, l.Anomalies[i].Name+" at "+l.Name)
 				}
 			}
-			if slices.ContainsFunc(x.Levels, func(l evidence.Level) bool { return l.Runs > 0 && (len(l.Skipped) > 0 || !l.Supported) }) {
+			if slices.ContainsFunc(x.Levels, func(l evidence.Level) bool { return l.Runs > 0 && len(l.Skipped) > 0 }) {
 				skipped = append(skipped, "some workloads")
 			}
 			extent := string(whole(committed)) + " transactions"
@@ -182,11 +182,11 @@ func unresolved(f File, newer []File) bool {
 
 // openFailures returns the violations of a run whose workload no newer, complete run
 // has passed with that variant and at least as many threads.
-func openFailures(f File, newer []File) []result.Failure {
+func openFailures(f File, newer []File) []evidence.Failure {
 	if f.Run == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(f.Run.Failures), func(x result.Failure) bool {
+	return slices.DeleteFunc(slices.Clone(f.Run.Failures), func(x evidence.Failure) bool {
 		passes := func(row *result.Row) bool {
 			return row.Variant == x.Variant && row.Threads >= x.Threads && row.FullName() == x.Workload
 		}
@@ -198,7 +198,7 @@ func openFailures(f File, newer []File) []result.Failure {
 
 // collectVerdicts merges the files, newest first, by subject and kind. A violation in
 // any of them stands. A pass counts only for the code in designs.
-func collectVerdicts(files []File, designs result.Designs) map[string]map[string]Cell {
+func collectVerdicts(files []File, designs evidence.Designs) map[string]map[string]Cell {
 	all := map[string]map[string]Cell{}
 	provisional := map[string]bool{} // subjects whose model checking is so far from a narrow file
 	put := func(subject, kind string, c Cell) {

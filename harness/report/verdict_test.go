@@ -30,12 +30,11 @@ func TestWhatWasNotCheckedIsListed(t *testing.T) {
 	}{
 		{evidence.KindIsolation, level(evidence.Level{}), []string{"(skipped: serializable)", "| skipped for lack of a capability |"}},
 		{evidence.KindIsolation, level(evidence.Level{Supported: true, Runs: 1, Skipped: []string{"names"}}), []string{"(skipped: some workloads)", "capability: names |"}},
-		{evidence.KindIsolation, level(evidence.Level{Runs: 1}), []string{"(skipped: some workloads)", "capability: some workloads |"}},
 		{evidence.KindIsolation, level(evidence.Level{Supported: true, Blind: true}), []string{"inconclusive", "| not run |"}},
 		{evidence.KindIsolation, func(f *evidence.File) { f.Isolation.Subjects[epoch].Violation = "serializable, seed 1: lost xid" }, []string{"| none | **violation: serializable"}},
 		{evidence.KindCheck, func(f *evidence.File) { f.Check.Subjects[epoch].Lacks = []string{"core.Pinner"} }, []string{"Skipped for `epoch`: the operations of `core.Pinner`"}},
 		{evidence.KindExplore, func(f *evidence.File) { f.Explore.ProgramsChosen = true }, []string{"incomplete: no violation", "Correctness was not checked"}},
-		{evidence.KindExplore, func(f *evidence.File) { f.Designs = result.Designs{{Variant: "epoch", Uninstrumented: "a/set"}} }, []string{"data races in `a/set` were not checked"}},
+		{evidence.KindExplore, func(f *evidence.File) { f.Designs = evidence.Designs{{Variant: "epoch", Uninstrumented: "a/set"}} }, []string{"data races in `a/set` were not checked"}},
 		{evidence.KindExplore, search(evidence.Lacks, ""), []string{"(1 more skipped)"}},
 		{evidence.KindExplore, search(evidence.NotSearched, "no verdict"), []string{"inconclusive: no verdict on 1 program"}},
 	} {

@@ -11,8 +11,6 @@ import (
 	"unicode"
 
 	"golang.org/x/perf/benchfmt"
-
-	"xidlab/internal/pin"
 )
 
 // WriteBench writes the run in the Go benchmark format: one line per sample, under a name such as
@@ -63,10 +61,10 @@ func WriteBench(w io.Writer, r *Run) error {
 			}
 			add(s.NsPerOp(), "ns/op")
 			add(s.Rate(), "ops/s")
-			if row.BytesPerOp != pin.Unknown {
+			if row.BytesPerOp != notMeasured {
 				add(row.BytesPerOp, "B/op")
 			}
-			if row.AllocsPerOp != pin.Unknown {
+			if row.AllocsPerOp != notMeasured {
 				add(row.AllocsPerOp, "allocs/op")
 			}
 			if n == 0 {
@@ -123,7 +121,7 @@ func (r *Run) benchConfig() []benchfmt.Config {
 	for _, c := range [][2]string{
 		{"goos", e.OS},
 		{"goarch", e.Arch},
-		{"cpu", e.identifyingCPU()}, // benchstat compares only files that agree in these lines
+		{"cpu", e.IdentifyingCPU()}, // benchstat compares only files that agree in these lines
 		{"fingerprint", e.Fingerprint()},
 		{"cpus", e.Allowed},
 		{"kernel", e.Kernel},

@@ -4,12 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"time"
-
-	"xidlab/internal/pin"
 )
 
+// notMeasured stands for a figure that the system does not report. It equals pin.Unknown.
+const notMeasured = -1
+
 // A Contamination records the external load during a sample. A value that the system does not report
-// is Unknown (-1).
+// is -1.
 type Contamination struct {
 	RunDelay    time.Duration `json:"run_delay_ns"` // total time that the workers were runnable but waiting for a CPU
 	Own         time.Duration `json:"own_ns"`       // CPU time of the process's other threads, such as the Go GC and scheduler
@@ -20,43 +21,6 @@ type Contamination struct {
 	Pressure    time.Duration `json:"pressure_ns"`  // time in which some task on the machine waited for a CPU
 	CoRun       float64       `json:"co_run"`       // smallest share, 0 to 1, of a CPU that a worker got
 	Moved       bool          `json:"moved"`        // a pinned worker was found on another CPU
-}
-
-// NewContamination summarizes the external load during a sample with the given wall time and thread
-// count. For pinned workers, usages holds each worker's change in [pin.ThreadUsage] over the sample,
-// and process the change in [pin.ProcessUsage]. Unpinned workers have no threads of their own, so
-// usages then holds only the usage of the process.
-func NewContamination(wall time.Duration, threads int, usages []pin.Usage, process pin.Usage, machine pin.Disturbance) Contamination {
-	c := Contamination{Steal: machine.Steal, Pressure: machine.Pressure, CoRun: pin.Unknown}
-	if len(usages) == 0 {
-		c.RunDelay, c.Voluntary, c.Involuntary, c.Faults = pin.Unknown, pin.Unknown, pin.Unknown, pin.Unknown
-		return c
-	}
-	workers := time.Duration(0)
-	for _, u := range usages {
-		workers = plus(workers, u.CPU)
-	}
-	if process.CPU != pin.Unknown && workers != pin.Unknown {
-		c.Own = max(process.CPU-workers, 0)
-	}
-	each := wall * time.Duration(threads) / time.Duration(len(usages))
-	for _, u := range usages {
-		c.RunDelay = plus(c.RunDelay, u.RunDelay)
-		c.Voluntary = plus(c.Voluntary, u.Voluntary)
-		c.Involuntary = plus(c.Involuntary, u.Involuntary)
-		c.Faults = plus(c.Faults, u.Faults)
-		if share := u.Share(each); share != pin.Unknown && (c.CoRun == pin.Unknown || share < c.CoRun) {
-			c.CoRun = share
-		}
-	}
-	return c
-}
-
-func plus[T ~int64](a, b T) T {
-	if a == pin.Unknown || b == pin.Unknown {
-		return pin.Unknown
-	}
-	return a + b
 }
 
 const (
@@ -78,14 +42,14 @@ func (s Slice) Contaminated() string {
 		return "the machine was busy"
 	case c.Moved:
 		return "a worker was moved off its CPU"
-	case c.RunDelay != pin.Unknown && s.lost(Tolerated, c.Own) && c.CoRun < 1-Tolerated:
+	case c.RunDelay != notMeasured && s.lost(Tolerated, c.Own) && c.CoRun < 1-Tolerated:
 		// Without the run delay, a low share may be due to blocking on locks. What
 		// the program's own threads account for is a part of what the variant
 		// costs: a lock that parks its waiters needs the scheduler, garbage needs
 		// the collector. If that were left out, those variants would be judged by
 		// the slices in which it did not happen.
 		return fmt.Sprintf("a worker waited %.0f %% of its time for a CPU", 100*(1-c.CoRun))
-	case c.Steal != pin.Unknown && (c.Steal-stealTick).Seconds() > Tolerated*s.Seconds*s.cpus():
+	case c.Steal != notMeasured && (c.Steal-stealTick).Seconds() > Tolerated*s.Seconds*s.cpus():
 		return fmt.Sprintf("the hypervisor took %v", c.Steal)
 	}
 	return ""
@@ -97,8 +61,8 @@ func (s Slice) cpus() float64 { return float64(cmp.Or(s.CPUs, len(s.WorkerOps)))
 // share of its time. The time own does not count. So one short wait among many workers is no disturbance.
 func (s Slice) lost(share float64, own time.Duration) bool {
 	c := s.Contamination
-	if c.CoRun == pin.Unknown || own == 0 && (s.cpus() <= 2 || c.RunDelay <= 0) {
-		return c.CoRun != pin.Unknown // the callers have judged the worst worker, and the total adds nothing
+	if c.CoRun == notMeasured || own == 0 && (s.cpus() <= 2 || c.RunDelay <= 0) {
+		return c.CoRun != notMeasured // the callers have judged the worst worker, and the total adds nothing
 	}
 	return (c.RunDelay - own).Seconds() > share*s.Seconds*max(s.cpus()/2, 1)
 }
@@ -132,7 +96,7 @@ func (r *Run) judge(row *Row, samples []Slice) (contaminated, apart int) {
 			apart++
 		}
 		if !busy && (takeTurns || r.Unpinned && !row.Pinned) {
-			s.Contamination.RunDelay = pin.Unknown
+			s.Contamination.RunDelay = notMeasured
 		}
 		if s.Contaminated() != "" {
 			contaminated++

@@ -1,23 +1,15 @@
 package result
 
 import (
-	"slices"
 	"testing"
 	"time"
-
-	"xidlab/internal/pin"
 )
 
 // waiting returns a sample of 5 ms in which some of n pinned workers each wait so long for a CPU.
 func waiting(n, some int, wait time.Duration) Slice {
 	const wall = 5 * time.Millisecond
-	usages := slices.Repeat([]pin.Usage{{CPU: wall}}, n)
-	for i := range some {
-		usages[i] = pin.Usage{CPU: wall - wait, RunDelay: wait}
-	}
-	process := pin.Usage{CPU: time.Duration(n)*wall - time.Duration(some)*wait}
-	return Slice{Ops: 1, Seconds: wall.Seconds(), WorkerOps: make([]int64, n),
-		Contamination: NewContamination(wall, n, usages, process, pin.Disturbance{})}
+	c := Contamination{RunDelay: time.Duration(some) * wait, CoRun: 1 - float64(wait)/float64(wall)}
+	return Slice{Ops: 1, Seconds: wall.Seconds(), WorkerOps: make([]int64, n), Contamination: c}
 }
 
 func TestDisturbanceIsAShare(t *testing.T) {

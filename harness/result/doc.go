@@ -14,4 +14,8 @@
 //
 // The JSON file has everything: the environment, and every sample with its external load. [Schema] is
 // its version.
+//
+// The results of the other commands lie beside these files, as TIME-KIND.json. [SaveEvidence] writes one, and [Open]
+// reads a file of either sort. Files of earlier releases are migrated as they are read, in migrate.go and
+// migrate_evidence.go.
 package result

@@ -30,17 +30,6 @@ type RowFacts struct {
 	LagHasGaps bool `json:"-"`
 }
 
-// DesignFacts describe a variant of a run.
-type DesignFacts struct {
-	Family   string `json:"family"`             // the variant that stands for its design, which may be itself
-	Defaults string `json:"defaults,omitempty"` // of its parameters, such as "/block=64"
-	Lacks    string `json:"lacks,omitempty"`    // interfaces with features, such as "core.Pinner,core.Recoverer"
-	// Adapted is set for a user's engine with only sessions. It may have features that its adapter lacks.
-	Adapted bool `json:"adapted,omitempty"`
-	// Timestamps is set for an engine of package core/timestamp, which needs no xids in the rows.
-	Timestamps bool `json:"timestamps,omitempty"`
-}
-
 // RunFacts say what a run measures, and how far it has come.
 type RunFacts struct {
 	Builds         []string `json:"builds,omitempty"`          // of xbench, that have measured for it; a resume may add one
@@ -70,7 +59,7 @@ type RunFacts struct {
 	Shown []string `json:"-"`
 }
 
-// Procs returns GOMAXPROCS during the measurements. A CPU quota or a choice of CPUs makes it less than that of [Env],
+// Procs returns GOMAXPROCS during the measurements. A CPU quota or a choice of CPUs makes it less than that of [evidence.Env],
 // which is part of the machine's fingerprint.
 func (r *Run) Procs() int { return cmp.Or(r.Facts.Procs, r.Env.GOMAXPROCS) }
 

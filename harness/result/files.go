@@ -12,11 +12,12 @@ import (
 	"strconv"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/internal/textfile"
 )
 
 // Folder creates a machine's folder under dir, named by its fingerprint, and returns its path.
-func Folder(dir string, env Env) (string, error) {
+func Folder(dir string, env evidence.Env) (string, error) {
 	folder := filepath.Join(dir, env.Fingerprint())
 	return folder, os.MkdirAll(folder, 0o777)
 }

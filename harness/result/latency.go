@@ -3,8 +3,6 @@ package result
 import (
 	"slices"
 	"strconv"
-
-	"github.com/HdrHistogram/hdrhistogram-go"
 )
 
 // A Latency is the distribution of the time that one kind of manager call took,
@@ -22,29 +20,8 @@ type Quantile struct {
 	Nanoseconds float64 `json:"ns"`
 }
 
-// ladder are the quantiles that are kept, for a plot by the number of nines.
-var ladder = []float64{0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.98, 0.99, 0.995, 0.998, 0.999, 0.9995, 0.9999, 0.99999, 0.999999}
-
-// NewLatency summarises the merged histograms of all workers. It keeps a quantile only if at least
-// ten sampled calls exceed it; a higher quantile would say no more than the maximum does. The
-// argument nanoseconds converts the histogram's values to nanoseconds.
-func NewLatency(op string, h *hdrhistogram.Histogram, nanoseconds func(ticks int64) float64) Latency {
-	l := Latency{Op: op, Count: h.TotalCount()}
-	if l.Count == 0 {
-		return l
-	}
-	l.Max = nanoseconds(h.Max())
-	for _, q := range ladder {
-		if q > 0.5 && float64(l.Count)*(1-q) < 10 {
-			break
-		}
-		l.Quantiles = append(l.Quantiles, Quantile{q, nanoseconds(h.ValueAtQuantile(q * 100))})
-	}
-	return l
-}
-
 // At returns the latency in nanoseconds at quantile q. q must be one of the quantiles that
-// [NewLatency] kept. If there were enough calls, these include 0.5, 0.9, 0.99 and 0.999.
+// were kept. If there were enough calls, these include 0.5, 0.9, 0.99 and 0.999.
 func (l Latency) At(q float64) (ns float64, ok bool) {
 	for _, have := range l.Quantiles {
 		if have.Q == q {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"xidlab/harness/evidence"
 	"xidlab/internal/format"
 )
 
@@ -113,7 +114,7 @@ func (r *Run) migrateDesign(variant string) {
 	if d.Facts.Family != "" || variant == Reference {
 		return
 	}
-	f := DesignFacts{Family: variant, Adapted: d.SessionsOnly && d.Source != ""}
+	f := evidence.DesignFacts{Family: variant, Adapted: d.SessionsOnly && d.Source != ""}
 	if d.Source == "" {
 		if base, parameters, _ := strings.Cut(variant, "/"); strings.Contains(parameters, "=") {
 			f.Family = base
@@ -137,10 +138,10 @@ func (r *Run) migrateDesign(variant string) {
 		}
 	}
 	f.Lacks = strings.Join(lacks, ",")
-	if i := slices.IndexFunc(r.Designs, func(d Design) bool { return d.Variant == variant }); i >= 0 {
+	if i := slices.IndexFunc(r.Designs, func(d evidence.Design) bool { return d.Variant == variant }); i >= 0 {
 		r.Designs[i].Facts = f
 	} else {
-		r.Designs = append(r.Designs, Design{Variant: variant, Facts: f})
+		r.Designs = append(r.Designs, evidence.Design{Variant: variant, Facts: f})
 	}
 }
 
@@ -156,7 +157,7 @@ func (r *Run) lagHasGaps(variant string, endurance bool) bool {
 
 // skippedFor reports whether a variant has skipped any work for lack of a capability.
 func (r *Run) skippedFor(variant, capability string) bool {
-	return slices.ContainsFunc(r.Skipped, func(s Skip) bool { return s.Variant == variant && s.Lacks == capability }) ||
+	return slices.ContainsFunc(r.Skipped, func(s evidence.Skip) bool { return s.Variant == variant && s.Lacks == capability }) ||
 		slices.ContainsFunc(r.Rows, func(row Row) bool {
 			full := Row{Workload: row.Workload, Threads: row.Threads, Pinned: row.Pinned, GC: row.GC}
 			return row.Variant == variant && slices.Contains(row.Lacks(&full), capability)

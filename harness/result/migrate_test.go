@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"xidlab/harness/evidence"
 )
 
 func TestDerivedRowFacts(t *testing.T) {
@@ -32,14 +34,14 @@ func TestDerivedRowFacts(t *testing.T) {
 }
 
 func TestDerivedDesignFacts(t *testing.T) {
-	r := &Run{Env: Env{GOMAXPROCS: 6}, Skipped: []Skip{{Variant: "basic", Lacks: "core.Retainer"}}}
+	r := &Run{Env: evidence.Env{GOMAXPROCS: 6}, Skipped: []evidence.Skip{{Variant: "basic", Lacks: "core.Retainer"}}}
 	r.Rows = []Row{{Variant: "basic", Metrics: []Metric{{"savepoints-with-parent-xid", 3}}}}
-	r.Designs = Designs{{Variant: "epoch-mine", Source: "1"}, {Variant: "basic", Source: "2"},
+	r.Designs = evidence.Designs{{Variant: "epoch-mine", Source: "1"}, {Variant: "basic", Source: "2"},
 		{Variant: "engine", Source: "3", SessionsOnly: true}, {Variant: "osic", SessionsOnly: true},
-		{Variant: "epoch-new", Facts: DesignFacts{Family: "other"}}}
+		{Variant: "epoch-new", Facts: evidence.DesignFacts{Family: "other"}}}
 	const all = "core.Manager,core.GroupCommitter,core.KeyReserver,core.Retainer," +
 		"core.Pinner,core.Recoverer,core.Serializer"
-	for variant, want := range map[string]DesignFacts{
+	for variant, want := range map[string]evidence.DesignFacts{
 		"epoch-tsc/padding=false": {Family: "epoch", Defaults: "/padding=true"},
 		"sharded/shards=4":        {Family: "sharded", Defaults: "/shards=8"},
 		"epoch-mine":              {Family: "epoch-mine"},
@@ -80,7 +82,7 @@ func TestOlderLagsHaveGaps(t *testing.T) {
 	} {
 		for _, counts := range []bool{false, true} {
 			r := &Run{Rows: []Row{{Variant: variant}}}
-			r.Designs = Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "mine", Source: "1"}}
+			r.Designs = evidence.Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "mine", Source: "1"}}
 			r.Endurance, r.Facts.CountsLag = []Endurance{{Variant: variant}}, counts
 			if r.migrate(); counts {
 				want = [2]bool{}

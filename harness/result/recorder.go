@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/internal/textfile"
 )
 
@@ -117,7 +118,9 @@ func (r *Recorder) put(rows *[]Row, row Row) error {
 func (r *Recorder) Fail(row *Row, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.run.Failures = append(r.run.Failures, Failure{row.Variant, row.FullName(), row.Threads, row.Name(), err.Error()})
+	r.run.Failures = append(r.run.Failures, evidence.Failure{
+		Variant: row.Variant, Workload: row.FullName(), Threads: row.Threads, Row: row.Name(), Error: err.Error(),
+	})
 }
 
 // Caveat adds a sentence to [Run.Caveats], unless it is already there.
@@ -131,7 +134,7 @@ func (r *Recorder) Caveat(sentence string) {
 
 // Skip records that a variant lacks a capability that a workload needs. Repeated calls record it
 // only once.
-func (r *Recorder) Skip(s Skip) {
+func (r *Recorder) Skip(s evidence.Skip) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !slices.Contains(r.run.Skipped, s) {

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"xidlab/harness/evidence"
 )
 
 // Schema is the version of the JSON files that this package writes, and the only one that it
@@ -34,31 +36,22 @@ const (
 
 // A Run holds the results of one invocation of xbench run.
 type Run struct {
-	Schema   int       `json:"schema"`
-	Xbench   string    `json:"xbench"`  // version of the xbench that wrote the run
-	Command  []string  `json:"command"` // the command line, for repeating the run
-	Seed     uint64    `json:"seed"`
-	Started  time.Time `json:"started"`
-	Finished time.Time `json:"finished,omitzero"`
-	Partial  bool      `json:"partial"` // interrupted or still running: rows or samples are missing
-	Env      Env       `json:"env"`
-	Rows     []Row     `json:"rows"`
+	Schema   int          `json:"schema"`
+	Xbench   string       `json:"xbench"`  // version of the xbench that wrote the run
+	Command  []string     `json:"command"` // the command line, for repeating the run
+	Seed     uint64       `json:"seed"`
+	Started  time.Time    `json:"started"`
+	Finished time.Time    `json:"finished,omitzero"`
+	Partial  bool         `json:"partial"` // interrupted or still running: rows or samples are missing
+	Env      evidence.Env `json:"env"`
+	Rows     []Row        `json:"rows"`
 
-	Failures []Failure `json:"failures,omitempty"` // contract violations; a run that has any stays Partial
-	Caveats  []string  `json:"caveats,omitempty"`  // conditions that affected all rows, one sentence each
-	Designs  Designs   `json:"designs,omitempty"`
-	Skipped  []Skip    `json:"skipped,omitempty"`
+	Failures []evidence.Failure `json:"failures,omitempty"` // contract violations; a run that has any stays Partial
+	Caveats  []string           `json:"caveats,omitempty"`  // conditions that affected all rows, one sentence each
+	Designs  evidence.Designs   `json:"designs,omitempty"`
+	Skipped  []evidence.Skip    `json:"skipped,omitempty"`
 
 	Stages
-}
-
-// A Failure is a contract violation that a workload detected. Its row has no samples.
-type Failure struct {
-	Variant  string `json:"variant"`
-	Workload string `json:"workload"` // the workload's name, as returned by [Row.FullName]
-	Threads  int    `json:"threads"`
-	Row      string `json:"row"` // the benchmark case's name, as returned by [Row.Name]
-	Error    string `json:"error"`
 }
 
 // Measured returns the rows that have samples, without the reference rows.
@@ -97,7 +90,7 @@ type Row struct {
 	// paired: their samples with the same index were measured back to back.
 	Slices []Slice `json:"slices"`
 
-	// These statistics cover all samples. They are Unknown (-1) if they were not measured.
+	// These statistics cover all samples. They are -1 if they were not measured.
 	AllocsPerOp float64       `json:"allocs_per_op"`
 	BytesPerOp  float64       `json:"bytes_per_op"`
 	GCCycles    int64         `json:"gc_cycles"`

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"xidlab/internal/pin"
+	"xidlab/harness/evidence"
 )
 
 // sampleRun is a small run with made-up figures: 2 threads, three variants, a
@@ -14,9 +14,9 @@ func sampleRun() Run {
 		Schema: Schema, Xbench: "v0.1.0", Command: []string{"xbench", "run", "-quick"}, Seed: 7,
 		Started:  time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC),
 		Finished: time.Date(2026, 1, 2, 3, 5, 5, 0, time.UTC),
-		Env: Env{
+		Env: evidence.Env{
 			OS: "linux", Arch: "amd64", CPU: "AMD EPYC 7R13 Processor", Online: "0-1", Allowed: "0-1", SMT: "off", Nodes: 1,
-			Caches: "L1d 32K, L2 512K, L3 32768K", Governor: unknown, Turbo: unknown, Hypervisor: "kvm", Kernel: "6.1.0",
+			Caches: "L1d 32K, L2 512K, L3 32768K", Governor: evidence.Unknown, Turbo: evidence.Unknown, Hypervisor: "kvm", Kernel: "6.1.0",
 			Mitigations: "none needed", Quota: "none", Go: "go1.26.0", GOMAXPROCS: 2, ClockSource: "tsc", Clock: "tsc",
 		},
 	}
@@ -57,7 +57,7 @@ func sampleRun() Run {
 	short.Latencies = []Latency{{Op: "commit", Count: 5000, Max: 90000, Quantiles: []Quantile{{0.5, 40}, {0.9, 55}, {0.99, 210}}}}
 	short.Sampled = &Slice{Ops: 2e6, Seconds: 0.1, WorkerOps: []int64{1e6, 1e6}, Contamination: Contamination{CoRun: 0.99}}
 	for i := range short.Slices {
-		short.Slices[i].Contamination = Contamination{RunDelay: 150 * time.Millisecond, Voluntary: pin.Unknown, Involuntary: pin.Unknown, Steal: pin.Unknown, Pressure: pin.Unknown, CoRun: 0.4}
+		short.Slices[i].Contamination = Contamination{RunDelay: 150 * time.Millisecond, Voluntary: notMeasured, Involuntary: notMeasured, Steal: notMeasured, Pressure: notMeasured, CoRun: 0.4}
 	}
 	r.Facts.CountsLag = true
 	r.migrate() // it fills in the facts of the rows and variants

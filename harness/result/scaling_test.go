@@ -5,12 +5,13 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/stats"
 )
 
 func TestScalings(t *testing.T) {
 	law := stats.USL{Lambda: 1e7, Sigma: 0.1, Kappa: 0.01}
-	r := &Run{Env: Env{GOMAXPROCS: 16}}
+	r := &Run{Env: evidence.Env{GOMAXPROCS: 16}}
 	for _, n := range []int{1, 2, 4, 8, 16, 32} {
 		ns := 1e9 * float64(n) / law.At(float64(n))
 		r.Rows = append(r.Rows, row("w", "curve", n, ns, ns, ns))

@@ -3,6 +3,8 @@ package result
 import (
 	"fmt"
 	"slices"
+
+	"xidlab/harness/evidence"
 )
 
 // Stages holds what xbench run records beside its rows.
@@ -100,18 +102,10 @@ type Check struct {
 	Blocked     bool   `json:"blocked,omitempty"`     // it blocked or crashed, and was not measured after that
 
 	// These say how far the scale check went. They are 0 if it did not run.
-	Workers   int  `json:"workers,omitempty"`
-	Readers   int  `json:"readers,omitempty"`    // open at once
-	ReaderAge int  `json:"reader_age,omitempty"` // of the oldest, in commits
-	Ages      Ages `json:"ages,omitzero"`
-}
-
-// Ages count the later transactions that each thing has outlasted in the scale check. One that was not aged has 0.
-type Ages struct {
-	Writer int `json:"writer,omitempty"`
-	Abort  int `json:"abort,omitempty"`
-	Pin    int `json:"pin,omitempty"`
-	Commit int `json:"commit,omitempty"` // that has not finished
+	Workers   int           `json:"workers,omitempty"`
+	Readers   int           `json:"readers,omitempty"`    // open at once
+	ReaderAge int           `json:"reader_age,omitempty"` // of the oldest, in commits
+	Ages      evidence.Ages `json:"ages,omitzero"`
 }
 
 // Passed reports whether the check was meaningful and found no violation.
@@ -192,10 +186,10 @@ func (r *Run) Without(variants []string) *Run {
 	for _, list := range append(rest.lists(), &rest.Rows) {
 		*list = slices.DeleteFunc(slices.Clone(*list), omitted)
 	}
-	rest.Skipped = slices.DeleteFunc(slices.Clone(r.Skipped), func(s Skip) bool { return slices.Contains(variants, s.Variant) })
+	rest.Skipped = slices.DeleteFunc(slices.Clone(r.Skipped), func(s evidence.Skip) bool { return slices.Contains(variants, s.Variant) })
 	rest.Endurance = slices.DeleteFunc(slices.Clone(r.Endurance), func(e Endurance) bool { return slices.Contains(variants, e.Variant) })
 	if r.Concluded {
-		rest.Failures = slices.DeleteFunc(slices.Clone(r.Failures), func(f Failure) bool { return slices.Contains(variants, f.Variant) })
+		rest.Failures = slices.DeleteFunc(slices.Clone(r.Failures), func(f evidence.Failure) bool { return slices.Contains(variants, f.Variant) })
 		rest.Partial = len(rest.Failures) > 0
 	}
 	return &rest

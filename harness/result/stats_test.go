@@ -4,10 +4,6 @@ import (
 	"math"
 	"testing"
 	"time"
-
-	"github.com/HdrHistogram/hdrhistogram-go"
-
-	"xidlab/internal/pin"
 )
 
 // row makes a row whose slices have those nanoseconds per op.
@@ -76,12 +72,12 @@ func TestContaminated(t *testing.T) {
 			c.CoRun, c.RunDelay, c.Own = 0.9, 20*time.Millisecond, 14*time.Millisecond
 		}, true, false},
 		{"had less than half", func(c *Contamination) { c.CoRun, c.RunDelay = 0.5, time.Second }, true, true},
-		{"blocked, perhaps", func(c *Contamination) { c.CoRun, c.RunDelay = 0.9, pin.Unknown }, false, false},
+		{"blocked, perhaps", func(c *Contamination) { c.CoRun, c.RunDelay = 0.9, notMeasured }, false, false},
 		{"one tick of steal, perhaps from before", func(c *Contamination) { c.Steal = 10 * time.Millisecond }, false, false},
 		{"stolen", func(c *Contamination) { c.Steal = 50 * time.Millisecond }, true, false},
 		{"moved", func(c *Contamination) { c.Moved = true }, true, false},
 		{"nothing is known", func(c *Contamination) {
-			*c = Contamination{pin.Unknown, 0, pin.Unknown, pin.Unknown, pin.Unknown, pin.Unknown, pin.Unknown, pin.Unknown, false}
+			*c = Contamination{notMeasured, 0, notMeasured, notMeasured, notMeasured, notMeasured, notMeasured, notMeasured, false}
 		}, false, false},
 	} {
 		s := Slice{Seconds: 0.1, Ops: 20, WorkerOps: []int64{10, 10}, Contamination: clean}
@@ -92,49 +88,6 @@ func TestContaminated(t *testing.T) {
 		if got := s.Apart(); got != c.aparts {
 			t.Errorf("%s: apart: %v", c.name, got)
 		}
-	}
-}
-
-func TestNewContamination(t *testing.T) {
-	workers := []pin.Usage{
-		{CPU: 90, RunDelay: 10, Voluntary: 1, Involuntary: 2, Faults: 5},
-		{CPU: 50, RunDelay: 50, Voluntary: 3, Involuntary: 4, Faults: 6},
-	}
-	got := NewContamination(100, 2, workers, pin.Usage{CPU: 165}, pin.Disturbance{Steal: 5, Pressure: pin.Unknown})
-	want := Contamination{RunDelay: 60, Own: 25, Voluntary: 4, Involuntary: 6, Faults: 11, Steal: 5, Pressure: pin.Unknown, CoRun: 0.5}
-	if got != want {
-		t.Errorf("pinned: %+v, want %+v", got, want)
-	}
-	process := []pin.Usage{{CPU: 150, RunDelay: pin.Unknown, Voluntary: 1, Involuntary: 2}}
-	if got := NewContamination(100, 2, process, process[0], pin.Disturbance{}); got.Own != 0 || got.CoRun != 0.75 || got.RunDelay != pin.Unknown {
-		t.Errorf("unpinned: %+v, want 150 of 200 ns", got)
-	}
-	if got := NewContamination(100, 2, nil, pin.Usage{CPU: pin.Unknown}, pin.Disturbance{}); got.CoRun != pin.Unknown || got.Voluntary != pin.Unknown {
-		t.Errorf("no usage: %+v", got)
-	}
-}
-
-func TestNewLatency(t *testing.T) {
-	h := hdrhistogram.New(1, 1<<40, 3)
-	for i := range int64(2000) {
-		if err := h.RecordValue(i + 1); err != nil {
-			t.Fatal(err)
-		}
-	}
-	l := NewLatency("commit", h, func(ticks int64) float64 { return float64(ticks) / 2 })
-	if l.Op != "commit" || l.Count != 2000 || math.Abs(l.Max-1000) > 1 {
-		t.Errorf("%+v", l)
-	}
-	for q, want := range map[float64]float64{0.5: 500, 0.9: 900, 0.99: 990} {
-		if got, ok := l.At(q); !ok || math.Abs(got-want) > want/500 {
-			t.Errorf("quantile %v: %v, %v; want %v", q, got, ok, want)
-		}
-	}
-	if ns, ok := l.At(0.999); ok {
-		t.Errorf("2 calls beyond the quantile .999, and yet it is %v", ns)
-	}
-	if l := NewLatency("commit", hdrhistogram.New(1, 10, 1), nil); l.Count != 0 || l.Quantiles != nil {
-		t.Errorf("of nothing: %+v", l)
 	}
 }
 

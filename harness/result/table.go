@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"xidlab/internal/format"
-	"xidlab/internal/pin"
 )
 
 // Marks of rows with a footnote.
@@ -108,7 +107,7 @@ func (r *Run) table(rows []*Row) string {
 				return format.OrDash(f.Ratio.Median, 3)
 			}},
 			column{"allocs/op", "r", func(row *Row, _ Figures) string {
-				if row.AllocsPerOp == pin.Unknown {
+				if row.AllocsPerOp == notMeasured {
 					return "?"
 				}
 				return format.Digits(row.AllocsPerOp)

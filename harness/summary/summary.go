@@ -11,6 +11,7 @@ import (
 	"math"
 	"slices"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/rank"
@@ -38,7 +39,7 @@ type Panel struct {
 	Overall Case
 	Common  int
 
-	simplified []result.Skip
+	simplified []evidence.Skip
 	common     []rank.Case // the cases of Overall
 	fullTraces int         // cases that the mean has in their reduced form
 	meanless   []string    // the variants that are left out of Overall

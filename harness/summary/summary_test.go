@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 )
@@ -21,7 +22,7 @@ var names = []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-orde
 // machine's speed varies by a factor of three between groups of samples.
 func synthetic(seed uint64, workloads, samples int, noise float64, speeds ...float64) *result.Run {
 	rng := rand.New(rand.NewPCG(seed, 0))
-	r := &result.Run{Env: result.Env{Allowed: "0-1"}}
+	r := &result.Run{Env: evidence.Env{Allowed: "0-1"}}
 	for w := range workloads {
 		for threads := 1; threads <= 2; threads++ {
 			machine := make([]float64, samples)
@@ -175,7 +176,7 @@ func TestTenVariantsFitOneScreen(t *testing.T) {
 
 func TestSessionsOnlyLeaveTheMeanAsItIs(t *testing.T) {
 	r := synthetic(1, 4, 30, 0.01, 1, 2, 9)
-	r.Designs = result.Designs{{Variant: "epoch", SessionsOnly: true, Facts: result.DesignFacts{Lacks: format.PlainCalls}}}
+	r.Designs = evidence.Designs{{Variant: "epoch", SessionsOnly: true, Facts: evidence.DesignFacts{Lacks: format.PlainCalls}}}
 	if got := winners(New(r)); !slices.Equal(got, []string{"epoch"}) {
 		t.Errorf("with every workload run, the winners are %v", got)
 	}

@@ -1,5 +1,7 @@
 package machine
 
+import "xidlab/harness/evidence"
+
 // A Line is the coherence state of one cache line. The zero Line was never written, and
 // is in every cache that wants it.
 //
@@ -14,11 +16,11 @@ type Line struct {
 	// Seq numbers adjacent lines consecutively, for the prefetcher.
 	Seq uint64
 
-	free     float64               // when the next write miss can be served
-	readable float64               // and the next read miss
-	sharers  [MaxCores / 64]uint64 // the cores that have a copy
-	writer   int16                 // the last one, plus 1
-	modified bool                  // the last writer has the only copy
+	free     float64                        // when the next write miss can be served
+	readable float64                        // and the next read miss
+	sharers  [evidence.MaxCores / 64]uint64 // the cores that have a copy
+	writer   int16                          // the last one, plus 1
+	modified bool                           // the last writer has the only copy
 }
 
 // A Place is a location in a cache line.
@@ -83,11 +85,11 @@ func (l *Line) nearest(c *Core) float64 {
 
 // A group is the cores at one distance from a core.
 type group struct {
-	others   [MaxCores / 64]uint64
+	others   [evidence.MaxCores / 64]uint64
 	transfer float64
 }
 
-func groupsOf(p *Profile, id, cores int) []group {
+func groupsOf(p *evidence.Profile, id, cores int) []group {
 	groups := make([]group, len(p.Levels))
 	for other := range cores {
 		for i, l := range p.Levels {
@@ -236,3 +238,6 @@ func (c *Core) charge(p Place, transfers int, from, to float64) {
 		p.Account.Charge(p, transfers, stall)
 	}
 }
+
+// LineSize is the size of a cache line in bytes.
+const LineSize = 64

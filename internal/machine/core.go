@@ -1,5 +1,7 @@
 package machine
 
+import "xidlab/harness/evidence"
+
 // A Core runs one goroutine, on the processor that the scheduler gives it.
 // Only the running core's methods may be called.
 type Core struct {
@@ -30,9 +32,9 @@ type Core struct {
 const runAhead = 500
 
 // Work charges private work.
-func (c *Core) Work(w *Work) {
+func (c *Core) Work(w *evidence.Work) {
 	c.now += w.Time(&c.m.profile.Costs)
-	c.m.work.add(w)
+	addWork(&c.m.work, w)
 }
 
 // Execute is Work for the most frequent kinds.
@@ -89,4 +91,15 @@ func (c *Core) order(strict bool) {
 	if c.now > m.next+runAhead || strict && c.now > m.next || m.events >= m.poll {
 		c.yield()
 	}
+}
+
+// addWork adds the counts v to w.
+func addWork(w, v *evidence.Work) {
+	w.Op += v.Op
+	w.Call += v.Call
+	w.Atomic += v.Atomic
+	w.Line += v.Line
+	w.Alloc += v.Alloc
+	w.AllocLine += v.AllocLine
+	w.Map += v.Map
 }

@@ -7,6 +7,8 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+
+	"xidlab/harness/evidence"
 )
 
 // A Machine is one simulation.
@@ -19,7 +21,7 @@ type Machine struct {
 	Pinned bool
 
 	scheduler
-	profile Profile
+	profile evidence.Profile
 	rng     *rand.Rand
 	cores   []*Core
 	ready   queue
@@ -27,7 +29,7 @@ type Machine struct {
 
 	events, poll int64 // at poll events, the running core lets the scheduler look at the limits
 	memory       int64
-	work         Work
+	work         evidence.Work
 	readings     float64
 
 	window, late     interval // late is the second half of the window
@@ -68,8 +70,8 @@ type Result struct {
 	HandOvers float64 `json:"hand_overs"`
 
 	// Work and Readings of the time stamp counter are per unit, over the whole simulation.
-	Work     Work    `json:"work"`
-	Readings float64 `json:"readings"`
+	Work     evidence.Work `json:"work"`
+	Readings float64       `json:"readings"`
 }
 
 // Rate returns the units per second of all cores together.
@@ -97,7 +99,7 @@ const (
 )
 
 // New returns a machine with the first cores of a valid profile.
-func New(p Profile, cores int, seed uint64) *Machine {
+func New(p evidence.Profile, cores int, seed uint64) *Machine {
 	m := &Machine{profile: p, rng: rand.New(rand.NewPCG(seed, uint64(cores))), window: never, late: never}
 	for id := range cores {
 		m.cores = append(m.cores, &Core{ID: id, m: m, on: m.newProcessor(id, cores), cpu: id, now: m.rng.Float64() * startWithin})
@@ -108,7 +110,7 @@ func New(p Profile, cores int, seed uint64) *Machine {
 // Outside returns a core for the single thread that runs before and after [Machine.Run]. Its
 // work is not counted, and it panics with [ErrDeadlock] if it has to wait.
 func Outside() *Core {
-	m := New(Profile{Levels: []Level{{Cores: 1}}}, 1, 0)
+	m := New(evidence.Profile{Levels: []evidence.CoreGroup{{Cores: 1}}}, 1, 0)
 	m.next, m.poll, m.Pinned = math.Inf(1), math.MaxInt64, true
 	m.cores[0].yield = func() { panic(ErrDeadlock) }
 	return m.cores[0]
@@ -140,7 +142,7 @@ func (m *Machine) Run(limits Limits, step func(*Core) (units int)) (Result, erro
 			for ; !m.stop; c.order(false) {
 				began := c.now
 				units := step(c)
-				c.now = max(c.now, began+minTime)
+				c.now = max(c.now, began+evidence.MinTime)
 				m.units += float64(units) * m.window.overlap(began, c.now) / (c.now - began)
 				m.lateUnits += float64(units) * m.late.overlap(began, c.now) / (c.now - began)
 				c.stepped, total, progress = c.now, total+units, m.events

@@ -9,15 +9,16 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/internal/test/mutationtest"
 )
 
 // testProfile has two sockets of four cores.
-func testProfile() Profile {
-	return Profile{
-		Name: "test", Levels: []Level{{4, 40}, {8, 200}}, Hold: 1, Share: 20,
+func testProfile() evidence.Profile {
+	return evidence.Profile{
+		Name: "test", Levels: []evidence.CoreGroup{{4, 40}, {8, 200}}, Hold: 1, Share: 20,
 		Spin: 100, Signal: 1000, Wake: 20_000, Switch: 2000, Yield: 100, Counter: 25,
-		Costs: Work{1, 1, 5, 1, 1, 1, 1}, Band: 2,
+		Costs: evidence.Work{1, 1, 5, 1, 1, 1, 1}, Band: 2,
 	}
 }
 
@@ -33,7 +34,7 @@ func (l *ledger) Charge(_ Place, transfers int, stall float64) {
 
 func newPlace() Place { return Place{Line: new(Line), Account: new(ledger)} }
 
-func run(t *testing.T, p Profile, cores int, step func(*Core)) Result {
+func run(t *testing.T, p evidence.Profile, cores int, step func(*Core)) Result {
 	t.Helper()
 	r, err := New(p, cores, 1).Run(testLimits, func(c *Core) int {
 		step(c)
@@ -62,7 +63,7 @@ func TestPrivateLinesScale(t *testing.T) {
 		c.Execute(3, 2)
 	})
 	near(t, "the time per op", r.Time/r.Units, 10.0/8)
-	if want := (Work{Op: 3, Call: 2, Atomic: 1}); r.Work != want {
+	if want := (evidence.Work{Op: 3, Call: 2, Atomic: 1}); r.Work != want {
 		t.Errorf("the work per op is %+v, want %+v", r.Work, want)
 	}
 }
@@ -263,14 +264,14 @@ func TestEndlessStep(t *testing.T) {
 }
 
 func TestProfileCheck(t *testing.T) {
-	for want, change := range map[string]func(*Profile){
-		`"name"`:     func(p *Profile) { p.Name = "" },
-		`"levels"`:   func(p *Profile) { p.Levels = nil },
-		`4 "cores"`:  func(p *Profile) { p.Levels[1].Cores = 4 },
-		"at most":    func(p *Profile) { p.Levels[1].Cores = MaxCores + 1 },
-		`"transfer"`: func(p *Profile) { p.Levels[0].Transfer = math.NaN() },
-		`"op" is 0`:  func(p *Profile) { p.Costs.Op = 0 },
-		`"band"`:     func(p *Profile) { p.Band = 0.5 },
+	for want, change := range map[string]func(*evidence.Profile){
+		`"name"`:     func(p *evidence.Profile) { p.Name = "" },
+		`"levels"`:   func(p *evidence.Profile) { p.Levels = nil },
+		`4 "cores"`:  func(p *evidence.Profile) { p.Levels[1].Cores = 4 },
+		"at most":    func(p *evidence.Profile) { p.Levels[1].Cores = evidence.MaxCores + 1 },
+		`"transfer"`: func(p *evidence.Profile) { p.Levels[0].Transfer = math.NaN() },
+		`"op" is 0`:  func(p *evidence.Profile) { p.Costs.Op = 0 },
+		`"band"`:     func(p *evidence.Profile) { p.Band = 0.5 },
 	} {
 		p := testProfile()
 		if change(&p); p.Check() == nil || !strings.Contains(p.Check().Error(), want) {

@@ -1,12 +1,16 @@
 package machine
 
-import "testing"
+import (
+	"testing"
+
+	"xidlab/harness/evidence"
+)
 
 // Go issue 33747: with a hundredth of the work under a mutex, more goroutines must not lower
 // throughput much. Pinned threads do, since each handoff goes through the kernel.
 func TestHandoffDoesNotCollapse(t *testing.T) {
 	p := testProfile()
-	p.Levels, p.Switch = []Level{{MaxCores, 40}}, 20_000
+	p.Levels, p.Switch = []evidence.CoreGroup{{evidence.MaxCores, 40}}, 20_000
 	rate := func(cores int, pinned bool) float64 {
 		m, lock := New(p, cores, 1), Mutex{At: newPlace()}
 		m.Pinned = pinned
@@ -22,9 +26,9 @@ func TestHandoffDoesNotCollapse(t *testing.T) {
 		}
 		return r.Rate()
 	}
-	few, many, pinned := rate(64, false), rate(MaxCores, false), rate(MaxCores, true)
+	few, many, pinned := rate(64, false), rate(evidence.MaxCores, false), rate(evidence.MaxCores, true)
 	if many < few || pinned > many/2 {
-		t.Errorf("%.0f per second on 64 cores; on %d, %.0f unpinned and %.0f pinned", few, MaxCores, many, pinned)
+		t.Errorf("%.0f per second on 64 cores; on %d, %.0f unpinned and %.0f pinned", few, evidence.MaxCores, many, pinned)
 	}
 }
 

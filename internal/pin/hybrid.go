@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+
+	"xidlab/internal/format"
 )
 
 // alikePercent is the least speed of a core, relative to the next faster one of its type. Some ordinary processors
@@ -15,7 +17,7 @@ const alikePercent = 85
 // counters. Arm's types differ in their capacity, and AMD's in their highest frequency.
 func readCoreTypes(sys fs.FS, online []int) (types [][]int) {
 	for _, unit := range []string{"cpu_core", "cpu_atom", "cpu_lowpower"} {
-		ids, _ := ParseCPUList(readLine(sys, "devices/"+unit+"/cpus")) // an unreadable list has no CPUs
+		ids, _ := format.ParseCPUList(readLine(sys, "devices/"+unit+"/cpus")) // an unreadable list has no CPUs
 		if ids = slices.DeleteFunc(ids, func(id int) bool { return !slices.Contains(online, id) }); len(ids) > 0 {
 			types = append(types, ids)
 		}

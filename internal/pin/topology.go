@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"xidlab/internal/format"
 )
 
 // A CPU is one logical processor, by the kernel's numbering. Core, Package and
@@ -44,7 +46,7 @@ func ReadTopology() Topology {
 
 func readTopology(sys fs.FS, allowed []int) Topology {
 	t := Topology{Allowed: allowed, SMT: readSMT(sys)}
-	ids, err := ParseCPUList(readLine(sys, "devices/system/cpu/online"))
+	ids, err := format.ParseCPUList(readLine(sys, "devices/system/cpu/online"))
 	if err != nil || len(ids) == 0 {
 		ids = allowed
 	}
@@ -73,7 +75,7 @@ func correctCores(sys fs.FS, cpus []CPU) {
 	lowest, agree := make([]int, len(cpus)), true
 	for i, c := range cpus {
 		list := readLine(sys, fmt.Sprintf("devices/system/cpu/cpu%d/topology/thread_siblings_list", c.ID))
-		siblings, _ := ParseCPUList(list)
+		siblings, _ := format.ParseCPUList(list)
 		if len(siblings) == 0 {
 			return // without every list, only core_id is left
 		}
@@ -140,33 +142,7 @@ func (t Topology) Order() []int {
 	return ids
 }
 
-// ParseCPUList reads a list of CPUs such as "0-3,8", in the kernel's notation.
-// The empty string is the empty list. The result is ascending, without repeats.
-func ParseCPUList(list string) ([]int, error) {
-	const most = 1 << 16 // no kernel numbers CPUs beyond; bounds what "0-999999999" costs
-	var ids []int
-	for part := range strings.SplitSeq(strings.TrimSpace(list), ",") {
-		if part == "" && len(strings.TrimSpace(list)) == 0 {
-			break
-		}
-		first, last, isRange := strings.Cut(strings.TrimSpace(part), "-")
-		if !isRange {
-			last = first
-		}
-		lo, err1 := strconv.ParseUint(first, 10, 32)
-		hi, err2 := strconv.ParseUint(last, 10, 32)
-		if err1 != nil || err2 != nil || lo > hi || hi >= most {
-			return nil, fmt.Errorf("CPU list %q: %q is not a CPU or a range; write it like 0-3,8", list, part)
-		}
-		for id := lo; id <= hi; id++ {
-			ids = append(ids, int(id))
-		}
-	}
-	slices.Sort(ids)
-	return slices.Compact(ids), nil
-}
-
-// FormatCPUList is the inverse of [ParseCPUList]: "0-3,8".
+// FormatCPUList is the inverse of [format.ParseCPUList]: "0-3,8".
 func FormatCPUList(ids []int) string {
 	var b strings.Builder
 	for i := 0; i < len(ids); {
@@ -209,7 +185,7 @@ func readNodes(sys fs.FS) map[int]int {
 		if !ok || err != nil {
 			continue
 		}
-		ids, err := ParseCPUList(readLine(sys, path.Join("devices/system/node", e.Name(), "cpulist")))
+		ids, err := format.ParseCPUList(readLine(sys, path.Join("devices/system/node", e.Name(), "cpulist")))
 		if err != nil {
 			continue
 		}

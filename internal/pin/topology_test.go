@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"xidlab/internal/format"
 )
 
 // sysfs makes the files of a machine: online CPUs, and for each node the
@@ -118,17 +120,17 @@ func TestCPUList(t *testing.T) {
 	}{
 		{"", nil}, {"\n", nil}, {"0", []int{0}}, {"0-3,8", []int{0, 1, 2, 3, 8}}, {"8,0-1,1", []int{0, 1, 8}},
 	} {
-		got, err := ParseCPUList(c.list)
+		got, err := format.ParseCPUList(c.list)
 		if err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%q: %v, %v; want %v", c.list, got, err, c.want)
 		}
-		again, err := ParseCPUList(FormatCPUList(got))
+		again, err := format.ParseCPUList(FormatCPUList(got))
 		if err != nil || !slices.Equal(again, got) {
 			t.Errorf("%q: written and read again: %v, %v", c.list, again, err)
 		}
 	}
 	for _, bad := range []string{"x", "3-1", "1,,2", "-1", "0-99999999", "1-2-3"} {
-		if ids, err := ParseCPUList(bad); err == nil || !strings.Contains(err.Error(), "0-3,8") {
+		if ids, err := format.ParseCPUList(bad); err == nil || !strings.Contains(err.Error(), "0-3,8") {
 			t.Errorf("%q: %v, %v; want an error with an example", bad, ids, err)
 		}
 	}

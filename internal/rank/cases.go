@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
 
@@ -20,7 +21,7 @@ type Matrix struct {
 type Case struct {
 	Row        *result.Row      // that of any variant
 	Entries    map[string]Entry // by variant; only those that ran the whole workload
-	Simplified []result.Skip    // the variants that left out work which another did
+	Simplified []evidence.Skip  // the variants that left out work which another did
 }
 
 // An Entry has the samples of one variant.
@@ -53,7 +54,7 @@ func New(r *result.Run) *Matrix {
 		}
 		c, e := &m.cases[i], Entry{Row: row, Unreliable: unreliable(r, row)}
 		if lacks := row.Lacks(rows...); len(lacks) > 0 {
-			c.Simplified = append(c.Simplified, result.Skip{Variant: row.Variant, Workload: row.FullName(), Lacks: strings.Join(lacks, ", ")})
+			c.Simplified = append(c.Simplified, evidence.Skip{Variant: row.Variant, Workload: row.FullName(), Lacks: strings.Join(lacks, ", ")})
 			continue
 		}
 		for _, sample := range row.Slices {
@@ -123,7 +124,7 @@ func Unequal(r *result.Run, row *result.Row) bool {
 func Ran(cases []Case, variant string) bool {
 	return slices.ContainsFunc(cases, func(c Case) bool {
 		return c.Rates(variant) != nil ||
-			slices.ContainsFunc(c.Simplified, func(s result.Skip) bool { return s.Variant == variant })
+			slices.ContainsFunc(c.Simplified, func(s evidence.Skip) bool { return s.Variant == variant })
 	})
 }
 

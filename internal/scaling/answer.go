@@ -101,7 +101,7 @@ func (m Machine) outcome(c evidence.Curve, s string) string {
 	first, last, at := c.Points[0], c.Last(), stop(c.Points)
 	cores := func(p evidence.Point) string { return format.Plural(p.Cores, "core") }
 	switch {
-	case m.Remark(c) != "":
+	case c.Remark() != "":
 		return "get" + s + " only hypothetical figures"
 	case at >= 0 && keepsPace(first, c.Points[at]):
 		p, next, between := c.Points[at], c.Points[at+1], ""

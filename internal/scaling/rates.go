@@ -17,7 +17,7 @@ func WriteRates(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
 	t := format.RightColumns(w)
 	width := len("cores")
 	for _, c := range curves {
-		width = max(width, format.Width(c.Variant+p.Remark(c)))
+		width = max(width, format.Width(c.Variant+c.Remark()))
 	}
 	fmt.Fprintf(t, "%-*s\t", width, "cores")
 	for _, pt := range columns {
@@ -25,7 +25,7 @@ func WriteRates(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
 	}
 	fmt.Fprint(t, "band of the last\t\n")
 	for _, c := range curves {
-		fmt.Fprintf(t, "%-*s\t", width, c.Variant+p.Remark(c))
+		fmt.Fprintf(t, "%-*s\t", width, c.Variant+c.Remark())
 		for _, pt := range c.Points {
 			fmt.Fprint(t, evidence.Millions(pt.Rate)+pt.Mark()+"\t")
 		}
@@ -44,7 +44,7 @@ func limits(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
 	fmt.Fprint(t, "\n  \tcores\ttransfers/op\twaiting\tlimiting cache line\n")
 	for _, c := range curves {
 		field, transfers, waiting := c.Last().LimitCells()
-		fmt.Fprintf(t, "  %s\t%5d\t%12s\t%7s\t%s\n", c.Variant+p.Remark(c), c.Last().Cores, transfers, waiting, field)
+		fmt.Fprintf(t, "  %s\t%5d\t%12s\t%7s\t%s\n", c.Variant+c.Remark(), c.Last().Cores, transfers, waiting, field)
 	}
 	t.Flush()
 }

@@ -26,41 +26,6 @@ type Machine struct {
 	Curves []evidence.Curve
 }
 
-// Validated ends the curves of a file that does not say where its model holds.
-func Validated(f *evidence.File) *evidence.File {
-	part := *f
-	part.Prediction = validated(f.Prediction)
-	return &part
-}
-
-func validated(whole *evidence.Prediction) *evidence.Prediction {
-	p, v := *whole, whole.Machine.Validated
-	p.Curves, p.Others, p.Withheld = nil, nil, slices.Clone(p.Withheld)
-	for _, other := range whole.Others {
-		p.Others = append(p.Others, validated(other))
-	}
-	for _, c := range whole.Curves {
-		// The first model held for two threads, and failed for locks on many cores.
-		fault, doubtful := "whose locks failed validation", func(pt evidence.Point) bool { return pt.Cores > 2 }
-		if v.Cores > 0 { // the next one did not count hand-overs, which only procarray has
-			fault, doubtful = "whose waits in a group are not credible", func(pt evidence.Point) bool {
-				return v.HandOvers == 0 && c.Variant == "procarray" && pt.Cores > max(v.BusyLocks, 16) && pt.Limit() != nil
-			}
-		}
-		if i := slices.IndexFunc(c.Points, doubtful); i >= 0 {
-			p.Withheld = append(p.Withheld, evidence.Withheld{
-				Variant: c.Variant, Workload: c.Workload, From: c.Points[i].Cores, To: c.Last().Cores,
-				Reason: "the file is from an earlier model, " + fault + "; run xbench predict again",
-			})
-			c.Points = c.Points[:i]
-		}
-		if len(c.Points) > 0 {
-			p.Curves = append(p.Curves, c)
-		}
-	}
-	return &p
-}
-
 // fewCurves is the most that a sentence or a slide has room for. A prediction of all variants has more.
 const fewCurves = 8
 

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 )
 
 // predicted reads machines such as "a: lock 1=1 2=2 4=2? busy; free 1=1 2=2 | b: ...". A curve has cores=rate, and may
@@ -48,7 +47,7 @@ func predicted(text string) *evidence.File {
 		all = append(all, p)
 	}
 	all[0].Others = all[1:]
-	return &evidence.File{Prediction: all[0], Designs: result.Designs{{Variant: "mine", Source: "1"}}}
+	return &evidence.File{Prediction: all[0], Designs: evidence.Designs{{Variant: "mine", Source: "1"}}}
 }
 
 func TestAnswer(t *testing.T) {
@@ -106,36 +105,6 @@ func TestConditionsNameTheIdleTransactions(t *testing.T) {
 		on := &evidence.Prediction{Machine: evidence.Profile{Name: "a"}}
 		if got := Conditions(Machine{on, []evidence.Curve{c}}); got != want {
 			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
-func TestOldFiguresOfProcarrayAreWithdrawn(t *testing.T) {
-	const curves = "procarray 1=1 16=9 32=9 64=9; rwmutex 1=1 64=9"
-	for _, c := range []struct {
-		name                 string
-		handOvers, busyLocks int
-		waiting              float64
-		last                 int
-	}{
-		{"release 0.8.0", 0, 1, 0.4, 16}, {"without waits", 0, 1, 0.01, 64}, {"a calibrated profile", 0, 32, 0.4, 32},
-		{"a file that has checked hand-overs", 16, 1, 0.4, 64},
-	} {
-		f := predicted("a: " + curves + " | b: " + curves)
-		for _, m := range Machines(f.Prediction, "w") {
-			m.Machine.Validated.HandOvers, m.Machine.Validated.BusyLocks = c.handOvers, c.busyLocks
-			for _, curve := range m.Curves {
-				for i := range curve.Points {
-					curve.Points[i].Line = &evidence.HotLine{Waiting: c.waiting}
-				}
-			}
-		}
-		machines := Machines(Validated(f).Prediction, "w")
-		for _, m := range machines {
-			if len(machines) != 2 || m.Curves[0].Last().Cores != c.last || m.Curves[1].Last().Cores != 64 ||
-				(len(m.Withheld) == 1) != (c.last < 64) {
-				t.Errorf("%s, machine %s: %+v, %+v", c.name, m.Machine.Name, m.Curves, m.Withheld)
-			}
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/test/mutationtest"
@@ -28,12 +29,12 @@ func TestMutants(t *testing.T) {
 	}
 }
 
-var designs = result.Designs{
-	{Variant: "epoch-tsc", Facts: result.DesignFacts{Family: "epoch"}},
-	{Variant: "epoch-mine", Facts: result.DesignFacts{Family: "epoch-mine"}},
-	{Variant: "basic", Facts: result.DesignFacts{Family: "basic", Lacks: "core.Pinner,core.Recoverer"}},
+var designs = evidence.Designs{
+	{Variant: "epoch-tsc", Facts: evidence.DesignFacts{Family: "epoch"}},
+	{Variant: "epoch-mine", Facts: evidence.DesignFacts{Family: "epoch-mine"}},
+	{Variant: "basic", Facts: evidence.DesignFacts{Family: "basic", Lacks: "core.Pinner,core.Recoverer"}},
 	scorecardtest.SessionsOnly("hekaton"),
-	{Variant: "engine", SessionsOnly: true, Facts: result.DesignFacts{Family: "engine", Lacks: "core.Recoverer",
+	{Variant: "engine", SessionsOnly: true, Facts: evidence.DesignFacts{Family: "engine", Lacks: "core.Recoverer",
 		Adapted: true}},
 }
 
@@ -255,7 +256,7 @@ func TestAVariantWithoutFiguresIsNoCandidate(t *testing.T) {
 func TestEveryVariantHasALineWithoutACheck(t *testing.T) {
 	r := namedRun("a 2 rwmutex=1 epoch=2")
 	r.Scorecard, r.Store = true, rows("mix 2 rwmutex=1 epoch=2 hekaton=4")
-	r.Skipped = []result.Skip{{Variant: "basic", Workload: "a", Lacks: "core.Retainer"}}
+	r.Skipped = []evidence.Skip{{Variant: "basic", Workload: "a", Lacks: "core.Retainer"}}
 	says(t, flatText(r), "Choose hekaton|basic lacks Retainer")
 	r.Rows = nil
 	says(t, flatText(r), "speed-up over rwmutex| 4.00±0%")

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
@@ -190,7 +191,7 @@ func TestRatesNameTheirStage(t *testing.T) {
 
 func TestALagWithGapsIsLeftOut(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 mine=2 hekaton=2")
-	r.Designs = append(result.Designs{{Variant: "mine", Source: "1"}}, r.Designs...)
+	r.Designs = append(evidence.Designs{{Variant: "mine", Source: "1"}}, r.Designs...)
 	for i, variant := range []string{"rwmutex", "mine", "hekaton"} {
 		r.Endurance = append(r.Endurance,
 			result.Endurance{Variant: variant, Intervals: []result.Interval{{LagTransactions: int64(771 + i)}}})

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/verdict"
@@ -12,7 +13,7 @@ import (
 
 func TestAFigureIsNeverQuotedWithoutSamples(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 epoch=2")
-	r.Designs = append(r.Designs, result.Design{Variant: "mine", Source: "hash"})
+	r.Designs = append(r.Designs, evidence.Design{Variant: "mine", Source: "hash"})
 	r.Rows, r.Endurance = rows("short 2 rwmutex=1 epoch=6 mine=2"), []result.Endurance{{Variant: "mine", Grows: true}}
 	says(t, answer(r), "epoch has 3.00× the throughput of mine when measured with sessions.|! 0×")
 	r.Rows = rows("short 2 rwmutex=1 epoch=6; a 2 mine=2")
@@ -21,7 +22,7 @@ func TestAFigureIsNeverQuotedWithoutSamples(t *testing.T) {
 
 func TestADesignWithoutTheStoreLeavesTheOthersTheirFinal(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 sharded=3 epoch=2")
-	r.Designs = append(r.Designs, result.Design{Variant: "mine", Source: "hash"})
+	r.Designs = append(r.Designs, evidence.Design{Variant: "mine", Source: "hash"})
 	r.Rows = rows("short 2 rwmutex=1 sharded=2 epoch=6 mine=4; a 2 rwmutex=1 sharded=1 epoch=6 mine=6")
 	r.Work = storeRows("ycsb-a/work=20us 2 rwmutex=1 sharded=1.2 epoch=1.1")
 	says(t, flatText(r), "Choose sharded: it has 3.00×|1.20× (±0%) with 20 µs|There is no speed-up for mine|"+

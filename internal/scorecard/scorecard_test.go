@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/test/scorecardtest"
@@ -30,7 +31,7 @@ func TestText(t *testing.T) {
 		"a stall": {func(r *result.Run) { r.Endurance[epoch].Stalls = true }, []string{"Choose sharded", "epoch stalls its horizon"}, nil},
 		"a failed check": {func(r *result.Run) { r.Checks[epoch].Violation = "wrong" },
 			[]string{"Choose sharded", "epoch VIOLATION - - - - - - -", "on 2 of 3 variants"}, nil},
-		"a failed workload": {func(r *result.Run) { r.Partial, r.Failures = true, []result.Failure{{Variant: "epoch"}} },
+		"a failed workload": {func(r *result.Run) { r.Partial, r.Failures = true, []evidence.Failure{{Variant: "epoch"}} },
 			[]string{"Choose sharded", "epoch violates"}, nil},
 		"a failed baseline": {func(r *result.Run) { r.Endurance[0].Violation = "panic" }, []string{"over sharded", "epoch 0 in 250k 2.00±0%"}, nil},
 		"a vacuous check":   {func(r *result.Run) { r.Checks[epoch].Vacuous = true }, []string{"epoch vacuous", "check of epoch was vacuous"}, nil},
@@ -82,7 +83,7 @@ func TestFamilyCountsOnce(t *testing.T) {
 func TestNoWarningIsDropped(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Ten()...)
 	r.Busy, r.Caveats = true, slices.Repeat([]string{"A caveat of some length \x1b[2J."}, 40)
-	r.Designs = result.Designs{{Variant: "epoch", Fallback: "no TSC", Models: "a database"}}
+	r.Designs = evidence.Designs{{Variant: "epoch", Fallback: "no TSC", Models: "a database"}}
 	for i := 3; i < 10; i++ {
 		r.Endurance[i].Grows = true
 	}

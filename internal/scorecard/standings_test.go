@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
@@ -178,7 +179,7 @@ func TestInterruptedRunShowsWhatTwoVariantsHave(t *testing.T) {
 
 func TestNoVerdictWithoutSamples(t *testing.T) {
 	r := namedRun("a 2 epoch=1")
-	r.Rows, r.Skipped = nil, []result.Skip{{Variant: "basic", Workload: "a", Lacks: "core.Retainer"}}
+	r.Rows, r.Skipped = nil, []evidence.Skip{{Variant: "basic", Workload: "a", Lacks: "core.Retainer"}}
 	says(t, answer(r), "No recommendation: nothing was measured.")
 	r.Checks = []result.Check{{Variant: "epoch", Violation: "wrong"}}
 	says(t, answer(r), "No recommendation: nothing was measured.|epoch violates")
@@ -199,14 +200,14 @@ func TestDefaultOutputIsShort(t *testing.T) {
 		r.Rows[0].Slices[i].Contamination.CoRun = 0.4 // the baseline's threads park
 	}
 	r.Caveats = []string{"Pinning slows rwmutex (1.6× on read-mostly); compare with -pinned=false -gc=ballast."}
-	r.Designs = append(result.Designs{scorecardtest.SessionsOnly("osic")}, r.Designs...)
+	r.Designs = append(evidence.Designs{scorecardtest.SessionsOnly("osic")}, r.Designs...)
 	r.Designs[0].Models = "OSIC"
 	for _, variant := range []string{"epoch-recycle", "epoch-ordered"} {
-		r.Designs = append(r.Designs, result.Design{Variant: variant, Facts: scorecardtest.EpochTSC.Facts})
+		r.Designs = append(r.Designs, evidence.Design{Variant: variant, Facts: scorecardtest.EpochTSC.Facts})
 	}
-	r.Designs[slices.IndexFunc(r.Designs, func(d result.Design) bool { return d.Variant == "pipeline" })].Facts.Lacks =
+	r.Designs[slices.IndexFunc(r.Designs, func(d evidence.Design) bool { return d.Variant == "pipeline" })].Facts.Lacks =
 		r.Designs.Of("osic").Facts.Lacks
-	r.Designs = append(r.Designs, result.Design{Variant: "procarray", Models: "PostgreSQL"})
+	r.Designs = append(r.Designs, evidence.Design{Variant: "procarray", Models: "PostgreSQL"})
 	for _, v := range r.StoreRun().Variants() {
 		r.Checks, r.Endurance = append(r.Checks, result.Check{Variant: v, Operations: 1}),
 			append(r.Endurance, result.Endurance{Variant: v})

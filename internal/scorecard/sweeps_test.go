@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
@@ -59,7 +60,7 @@ func TestSweeps(t *testing.T) {
 
 func TestSweepsUseTheRecordedDefaults(t *testing.T) {
 	r := namedRun("ycsb-a 2 epoch=1 epoch/block=8=2; ycsb-a/reads=80 2 epoch=1 epoch/block=8=2")
-	r.Designs = result.Designs{{Variant: "epoch", Facts: result.DesignFacts{Family: "epoch", Defaults: "/block=16"}}}
+	r.Designs = evidence.Designs{{Variant: "epoch", Facts: evidence.DesignFacts{Family: "epoch", Defaults: "/block=16"}}}
 	for i := range r.Rows {
 		r.Rows[i].Facts = result.RowFacts{Kind: result.KindStore, Defaults: "/reads=60"}
 	}

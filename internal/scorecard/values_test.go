@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
 	"xidlab/internal/verdict"
@@ -15,7 +16,7 @@ import (
 func withClasses(r *result.Run) *result.Run {
 	r.Designs = slices.Clone(designs)
 	for _, name := range []string{"pipeline", "stamps", "other"} {
-		r.Designs = append(r.Designs, result.Design{Variant: name, SessionsOnly: true, Facts: result.DesignFacts{
+		r.Designs = append(r.Designs, evidence.Design{Variant: name, SessionsOnly: true, Facts: evidence.DesignFacts{
 			Family: name, Lacks: "core.Recoverer", Timestamps: true, Adapted: name != "pipeline"}})
 	}
 	return r
@@ -115,7 +116,7 @@ func TestValuesRespectObjections(t *testing.T) {
 		"check":  func(r *result.Run, v string) { r.Checks = []result.Check{{Variant: v, Violation: "wrong"}} },
 		"growth": func(r *result.Run, v string) { r.Endurance = []result.Endurance{{Variant: v, Grows: true}} },
 		"stall":  func(r *result.Run, v string) { r.Endurance = []result.Endurance{{Variant: v, Stalls: true}} },
-		"sample": func(r *result.Run, v string) { r.Failures = []result.Failure{{Variant: v}} },
+		"sample": func(r *result.Run, v string) { r.Failures = []evidence.Failure{{Variant: v}} },
 	} {
 		for _, variant := range []string{"epoch", "rwmutex"} {
 			r := ownMixRun("ycsb-a 2 rwmutex=1 sharded=2 epoch=4; ycsb-a/ops=9 2 rwmutex=8 sharded=2 epoch=4", "ops")

@@ -67,15 +67,14 @@ func Isolation(e *evidence.Isolation) *Table {
 			case mark == bad:
 			case strings.HasPrefix(x.Violation, l.Name+","):
 				verdict, mark = "violation: "+x.Violation, bad
-			case l.Unsupported():
+			case !l.Supported:
 				verdict, mark = "skipped for lack of a capability", doubtful
 			case l.Runs == 0:
 				verdict, mark = "not run", doubtful
 			case l.Blind:
 				verdict, mark = "vacuous: the permitted anomalies did not occur", doubtful
-			case len(l.Skipped) > 0 || !l.Supported:
-				skipped := cmp.Or(format.List(l.Skipped, "and"), "some workloads")
-				verdict += "; skipped for lack of a capability: " + skipped
+			case len(l.Skipped) > 0:
+				verdict += "; skipped for lack of a capability: " + format.List(l.Skipped, "and")
 			}
 			if l.Runs == 0 {
 				seen = []string{none}
@@ -133,7 +132,7 @@ func Limits(p *evidence.Prediction, curves []evidence.Curve) *Table {
 			name = code(field)
 		}
 		rate := format.Group(format.Fixed(math.Round(last.Rate/unit)*unit, 0), "\u00a0")
-		t.add(c.Variant, Cell{Code: c.Variant, Text: p.Remark(c)}, name, whole(last.Cores), text(transfers),
+		t.add(c.Variant, Cell{Code: c.Variant, Text: c.Remark()}, name, whole(last.Cores), text(transfers),
 			text(waiting), text(rate+last.Mark()))
 	}
 	return t

@@ -5,6 +5,7 @@ package verdict
 import (
 	"slices"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/rank"
@@ -69,7 +70,7 @@ type Verdict struct {
 // A Line is the result of one variant.
 type Line struct {
 	Variant string
-	result.DesignFacts
+	evidence.DesignFacts
 	Users     bool // the design is not built in
 	Failed    bool // it violated the contract, and has no figures
 	Check     *result.Check

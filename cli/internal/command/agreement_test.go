@@ -93,7 +93,7 @@ func saveCheck(t *testing.T, dir string, r *result.Run, after time.Duration, vio
 	f := files[slices.IndexFunc(files, func(f *evidence.File) bool { return f.Kind == evidence.KindCheck })]
 	f.Started, f.Env, f.Check.Subjects = r.Started.Add(after), r.Env, f.Check.Subjects[:1]
 	f.Check.Subjects[0].Subject, f.Check.Subjects[0].Violation = "epoch", violation
-	path, err := f.Write(dir)
+	path, err := result.SaveEvidence(f, dir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -156,7 +156,7 @@ func TestASavedCheckExcludesAVariantWithoutSamples(t *testing.T) {
 	failed := files[slices.IndexFunc(files, func(f *evidence.File) bool { return f.Kind == evidence.KindCheck })]
 	failed.Started, failed.Env, failed.Check.Subjects = r.Started.Add(-time.Hour), r.Env, failed.Check.Subjects[:1]
 	failed.Check.Subjects[0].Subject, failed.Check.Subjects[0].Violation = "hekaton", "lost commit"
-	if _, err := failed.Write(dir); err != nil {
+	if _, err := result.SaveEvidence(failed, dir); err != nil {
 		t.Fatal(err)
 	}
 	expect(run, exit.OK, want)
@@ -219,7 +219,7 @@ func TestOnlyItsOwnCheckClearsAnExclusion(t *testing.T) {
 	failed.Started, failed.Env = r.Started.Add(-time.Hour), r.Env
 	failed.Isolation.Subjects = failed.Isolation.Subjects[:1]
 	failed.Isolation.Subjects[0].Subject, failed.Isolation.Subjects[0].Violation = "epoch", "G1c"
-	if _, err := failed.Write(dir); err != nil {
+	if _, err := result.SaveEvidence(failed, dir); err != nil {
 		t.Fatal(err)
 	}
 	passed := saveCheck(t, dir, r, time.Hour, "")

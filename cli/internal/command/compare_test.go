@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xidlab/harness/compare"
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
@@ -28,7 +29,7 @@ func recorded(t *testing.T, governor string, slices int, oldNs, newNs float64) s
 	reference := of(result.Reference, 5)
 	reference.Workload = result.FetchAdd
 	rec, err := result.Create(t.TempDir(), result.Run{
-		Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Env: result.Env{Governor: governor},
+		Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Env: evidence.Env{Governor: governor},
 		Rows: []result.Row{reference, of(result.Baseline, oldNs), of("old", oldNs), of("new", newNs)},
 	})
 	if err == nil {

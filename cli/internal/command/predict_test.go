@@ -9,7 +9,6 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
-	"xidlab/internal/machine"
 	"xidlab/internal/test/testfile"
 )
 
@@ -47,12 +46,12 @@ func TestUnvalidatedFiguresAreWithheld(t *testing.T) {
 	for _, text := range []string{out, testfile.Read(t, files[1]), testfile.Read(t, "report.html"), testfile.Read(t, "report.md")} {
 		contains(t, text, "No figure for readview from 4 cores")
 	}
-	f, err := evidence.Load(files[2])
+	f, err := result.LoadEvidence(files[2])
 	if err != nil || f.Prediction.Curves[0].Last().Cores != 2 || f.Prediction.Curves[2].Last().Cores != 4 {
 		t.Fatalf("%+v, %v", f, err)
 	}
 
-	f.Prediction.Machine.Validated = machine.Validity{} // as in a file of c417ce7
+	f.Prediction.Machine.Validated = evidence.Validity{} // as in a file of c417ce7
 	data, _ := json.Marshal(f)
 	testfile.Write(t, files[2], string(data))
 	succeed(t, "report", "-o", "report.html")
@@ -81,7 +80,7 @@ func TestPredictionWithoutTheCounter(t *testing.T) {
 		contains(t, strings.ReplaceAll(text, "`", ""), "epoch-tsc (hypothetical)", "is hypothetical")
 	}
 	contains(t, testfile.Read(t, "report.md"), "| `epoch` | `epoch-tsc` (hypothetical) |")
-	f, err := evidence.Load(files[2])
+	f, err := result.LoadEvidence(files[2])
 	if err != nil || f.Prediction.Curves[1].Hypothetical || !f.Prediction.Curves[2].Hypothetical {
 		t.Errorf("%+v, %v", f, err)
 	}
@@ -112,7 +111,7 @@ func TestPredictedFailure(t *testing.T) {
 
 func TestValidate(t *testing.T) {
 	t.Chdir(t.TempDir())
-	r := &result.Run{Schema: result.Schema, Env: result.Env{Allowed: "0-1", Online: "0-1"}}
+	r := &result.Run{Schema: result.Schema, Env: evidence.Env{Allowed: "0-1", Online: "0-1"}}
 	add := func(variant, workload string, threads int, rate float64) {
 		slice := result.Slice{Ops: int64(rate), Seconds: 1, WorkerOps: make([]int64, threads), Contamination: result.Contamination{CoRun: 1}}
 		slice.WorkerOps[0] = slice.Ops

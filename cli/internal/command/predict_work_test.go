@@ -12,7 +12,6 @@ import (
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
-	"xidlab/internal/machine"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 )
@@ -36,7 +35,7 @@ func TestPredictionWithWorkBeginsWithItsAnswer(t *testing.T) {
 	contains(t, svg, ">PREDICTED throughput at 20 µs on lab<", ">ideal<", `viewBox="0 0 576 324"`)
 	words := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(svg, " "))
 	contains(t, strings.Join(words, " "), "rwmutex stops scaling at 1 core; epoch and epoch-tsc scale", "upper limit")
-	f, err := evidence.Load(saved[0])
+	f, err := result.LoadEvidence(saved[0])
 	if err != nil || len(f.Prediction.Others) != 3 || len(f.Prediction.Others[0].Withheld) != 0 {
 		t.Fatalf("%+v, %v", f, err)
 	}
@@ -63,7 +62,7 @@ func TestPredictionWithWorkBeginsWithItsAnswer(t *testing.T) {
 	for _, broken := range []string{`"others": [null,`, `"others": [{},`} {
 		text := strings.Replace(strings.Join(strings.Fields(testfile.Read(t, saved[0])), " "), `"others": [`, broken, 1)
 		testfile.Write(t, "broken.json", strings.Replace(text, `"others":[`, broken, 1))
-		if _, err := evidence.Load("broken.json"); err == nil {
+		if _, err := result.LoadEvidence("broken.json"); err == nil {
 			t.Errorf("a file with %s has opened", broken)
 		}
 	}
@@ -72,7 +71,7 @@ func TestPredictionWithWorkBeginsWithItsAnswer(t *testing.T) {
 func TestEachMachineShowsItsOwnFigures(t *testing.T) {
 	f := &evidence.File{}
 	for i, name := range []string{"first", "second"} {
-		p := &evidence.Prediction{Machine: evidence.Profile{Name: name, Levels: []machine.Level{{Cores: 2}}}}
+		p := &evidence.Prediction{Machine: evidence.Profile{Name: name, Levels: []evidence.CoreGroup{{Cores: 2}}}}
 		rate := 11e6 * float64(i+1)
 		line := &evidence.HotLine{Field: name + ".mu", Waiting: 1}
 		p.Curves = []evidence.Curve{{Variant: "v", Workload: "w", Work: 1,

@@ -52,7 +52,7 @@ func TestReport(t *testing.T) {
 	file := runFile(t, base.ResultsDir, run)
 	costs := runFile(t, base.ResultsDir, sample.Costs())
 	foreign := runFile(t, t.TempDir(), elsewhere)
-	evidence, err := sample.Evidence()[0].Write(base.ResultsDir)
+	evidence, err := result.SaveEvidence(sample.Evidence()[0], base.ResultsDir)
 	if err != nil {
 		t.Fatal(err)
 	}

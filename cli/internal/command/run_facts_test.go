@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/build"
 	"xidlab/internal/test/enginetest"
@@ -28,7 +29,7 @@ func TestRunRecordsFacts(t *testing.T) {
 		"epoch-mine cannot do savepoints, unique keys, pins, recovery or serializable transactions.",
 		"engine ran only through sessions", "osic cannot do Status, savepoints, unique keys, shared snapshots, pins")
 	r := loadRun(t, resultFile(t, dir))
-	for variant, want := range map[string]result.DesignFacts{
+	for variant, want := range map[string]evidence.DesignFacts{
 		"sharded/shards=4": {Family: "sharded", Defaults: "/shards=2"},
 		"epoch-tsc":        {Family: "epoch", Defaults: "/padding=true"},
 		"osic":             {Family: "osic", Lacks: r.Designs.Of("engine").Facts.Lacks},

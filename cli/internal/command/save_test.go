@@ -11,6 +11,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/harness/evidence"
+	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/test/testfile"
@@ -23,7 +24,7 @@ func savedFile(t *testing.T, dir string) *evidence.File {
 	if err != nil || len(files) != 1 {
 		t.Fatalf("%q, %v; want one file", files, err)
 	}
-	f, err := evidence.Load(files[0])
+	f, err := result.LoadEvidence(files[0])
 	if err != nil {
 		t.Fatal(err)
 	}

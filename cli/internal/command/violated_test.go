@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/scorecardtest"
@@ -42,7 +43,7 @@ func TestFiguresOfAViolatorCountNowhere(t *testing.T) {
 		"check":     func(r *result.Run) { r.Checks[0].Violation = "wrong" },
 		"endurance": func(r *result.Run) { r.Endurance[0].Violation = "wrong" },
 		"workload": func(r *result.Run) {
-			r.Failures = []result.Failure{{Variant: "rwmutex", Workload: "scan", Error: "wrong"}}
+			r.Failures = []evidence.Failure{{Variant: "rwmutex", Workload: "scan", Error: "wrong"}}
 		},
 		"elsewhere": func(r *result.Run) { r.Facts = result.RunFacts{Excluded: []string{"rwmutex"}} },
 	} {

@@ -157,9 +157,44 @@ func TestEvidence(t *testing.T) {
 		eachRelease(t, func(t *testing.T) {
 			for _, kind := range kinds {
 				name := "evidence-" + kind + ".json"
-				t.Run(kind, func(t *testing.T) { holds(t, load(t, name, evidence.Load), testfile.Read(t, name)) })
+				t.Run(kind, func(t *testing.T) { opensEvidence(t, name) })
 			}
 		}, release)
+	}
+}
+
+// opensEvidence requires that a file opens whole, except that its curves may end where the migration says so.
+func opensEvidence(t *testing.T, name string) {
+	t.Helper()
+	f, stored := load(t, name, result.LoadEvidence), testfile.Read(t, name)
+	rewritten(t, f, result.LoadEvidence)
+	if p := f.Prediction; p != nil {
+		var whole evidence.File
+		if err := json.Unmarshal([]byte(stored), &whole); err != nil {
+			t.Fatal(err)
+		}
+		restoreCurves(t, p, whole.Prediction)
+	}
+	holds(t, f, stored)
+}
+
+// restoreCurves gives p the points of the stored prediction that it declares as withheld.
+func restoreCurves(t *testing.T, p, stored *evidence.Prediction) {
+	for _, w := range p.Withheld[len(stored.Withheld):] {
+		is := func(c evidence.Curve) bool { return c.Variant == w.Variant && c.Workload == w.Workload }
+		at := slices.IndexFunc(stored.Curves, is)
+		whole := stored.Curves[at]
+		if !slices.ContainsFunc(p.Curves, is) {
+			p.Curves = slices.Insert(p.Curves, at, whole)
+			p.Curves[at].Points = nil
+		}
+		from := slices.IndexFunc(whole.Points, func(pt evidence.Point) bool { return pt.Cores == w.From })
+		if p.Curves[at].Points = append(p.Curves[at].Points, whole.Points[from:]...); w.To != whole.Last().Cores {
+			t.Errorf("%+v does not reach the end of its curve", w)
+		}
+	}
+	for i, other := range p.Others {
+		restoreCurves(t, other, stored.Others[i])
 	}
 }
 
@@ -221,7 +256,7 @@ func TestPredictor(t *testing.T) { eachRelease(t, opensPredictorFiles, "c417ce7"
 
 func opensPredictorFiles(t *testing.T) {
 	for _, name := range []string{"evidence-prediction.json", "evidence-validation.json"} {
-		holds(t, load(t, name, evidence.Load), testfile.Read(t, name))
+		opensEvidence(t, name)
 	}
 	profile, err := predict.LoadProfile("profile.json")
 	if err != nil {
@@ -234,7 +269,7 @@ func opensPredictorFiles(t *testing.T) {
 // The release predicted epoch-tsc on graviton2 without a label.
 func TestStoredPredictionIsHypothetical(t *testing.T) {
 	unpack(t, "90c6cc2")
-	caveats := strings.Join(load(t, "evidence-prediction.json", evidence.Load).PredictionCaveats(), "\n")
+	caveats := strings.Join(load(t, "evidence-prediction.json", result.LoadEvidence).PredictionCaveats(), "\n")
 	if !strings.Contains(caveats, "epoch-tsc is hypothetical") {
 		t.Errorf("the caveats are\n%s", caveats)
 	}
@@ -245,5 +280,5 @@ func TestOutsideVariant(t *testing.T) {
 	run := load(t, "with-result.json", result.Load)
 	holds(t, run, testfile.Read(t, "with-result.json"))
 	writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "with-result.bench")
-	holds(t, load(t, "with-check.json", evidence.Load), testfile.Read(t, "with-check.json"))
+	holds(t, load(t, "with-check.json", result.LoadEvidence), testfile.Read(t, "with-check.json"))
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/harness"
 	"xidlab/harness/result"
 )
 
@@ -54,7 +55,7 @@ func (r *run) summarize(e *result.Endurance, elapsed time.Duration) {
 		part.Reset()
 		began = end
 	}
-	e.Latency = result.NewLatency("transaction", all, r.Clock.Nanoseconds)
+	e.Latency = harness.NewLatency("transaction", all, r.Clock.Nanoseconds)
 }
 
 // judge sets the verdicts. finalHeap was read when the workers stopped, and the resting heap after

@@ -34,7 +34,7 @@ func NewMeasurement(r *result.Run, find func(variant, workload string) (w Worklo
 	usable := func(row *result.Row) bool {
 		reason := ""
 		switch {
-		case row.Threads > min(cmp.Or(r.Facts.Procs, r.Env.CPUs()), machine.MaxCores):
+		case row.Threads > min(cmp.Or(r.Facts.Procs, r.Env.CPUs()), evidence.MaxCores):
 			reason = "more threads than CPUs, or than the simulator has"
 		case len(undisturbed(row)) == 0:
 			reason = "every sample was affected by external load"
@@ -116,9 +116,9 @@ func (m *Measurement) Trial(ctx context.Context, simulate Simulator, s Settings)
 	p := &s.Machine
 	p.Levels = slices.Clone(p.Levels)
 	last := &p.Levels[len(p.Levels)-1]
-	last.Cores = max(last.Cores, min(m.run.Env.CPUs(), machine.MaxCores))
+	last.Cores = max(last.Cores, min(m.run.Env.CPUs(), evidence.MaxCores))
 	p.Name, p.Basis = m.run.Env.Fingerprint(), fmt.Sprintf("Calibrated on a run with %s, starting from the profile %s.", format.Plural(m.run.Env.CPUs(), "CPU"), p.Name)
-	p.NoCounter = m.run.Env.Arch != "amd64" || slices.ContainsFunc(m.run.Designs, func(d result.Design) bool { return d.Fallback != "" })
+	p.NoCounter = m.run.Env.Arch != "amd64" || slices.ContainsFunc(m.run.Designs, func(d evidence.Design) bool { return d.Fallback != "" })
 	if last.Cores > m.run.Env.CPUs() {
 		p.Basis += " The other cores are assumed to behave alike; real machines of this size may have slower cache-line transfers."
 	}
@@ -145,9 +145,9 @@ func (m *Measurement) Trial(ctx context.Context, simulate Simulator, s Settings)
 		}
 	}
 	t.BusyLocks = unpinned.Without(func(c evidence.Case) bool { return !c.Locks })
-	p.Validated = machine.Validity{} // that of another machine
+	p.Validated = evidence.Validity{} // that of another machine
 	published := Validity(*p)
-	t.Machine.Validated = machine.Validity{
+	t.Machine.Validated = evidence.Validity{
 		Cores:     validUpTo(published.Cores, together.Without(func(c evidence.Case) bool { return c.Locks })),
 		BusyLocks: validUpTo(published.BusyLocks, t.BusyLocks),
 	}
@@ -185,7 +185,7 @@ func (m *Measurement) predict(ctx context.Context, simulate Simulator, s Setting
 }
 
 // fitLatencies fits Hold, and one factor for all transfers, to the reference rows.
-func (m *Measurement) fitLatencies(ctx context.Context, p *machine.Profile, seed uint64) (cases []evidence.Case, err error) {
+func (m *Measurement) fitLatencies(ctx context.Context, p *evidence.Profile, seed uint64) (cases []evidence.Case, err error) {
 	cases, base, scale := slices.Clone(m.references), *p, 1.0
 	base.Levels = slices.Clone(p.Levels)
 	loss := func(float64) (sum float64) {
@@ -211,7 +211,7 @@ const priorWeight = 0.2
 
 // fitCosts fits the costs of work to one-thread rows, and updates their predictions. All variants
 // share the costs. With one core, time is linear in them.
-func fitCosts(ctx context.Context, p *machine.Profile, cases []evidence.Case, counts []machine.Result,
+func fitCosts(ctx context.Context, p *evidence.Profile, cases []evidence.Case, counts []machine.Result,
 	workloads map[string]Workload) {
 	params := append(p.Costs.Fields(), &p.Counter)
 	var prior []float64

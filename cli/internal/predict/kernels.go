@@ -3,6 +3,7 @@ package predict
 import (
 	"cmp"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/machine"
 )
@@ -146,19 +147,19 @@ func pingPong(float64) func(*machine.Core) int {
 }
 
 // rate simulates b for at most the given events, and returns operations per second.
-func (b *benchmark) rate(p machine.Profile, work float64, threads int, seed uint64, events int64) (float64, error) {
+func (b *benchmark) rate(p evidence.Profile, work float64, threads int, seed uint64, events int64) (float64, error) {
 	r, err := b.simulate(p, work, threads, seed, events)
 	return r.Rate(), err
 }
 
-func (b *benchmark) simulate(p machine.Profile, work float64, threads int, seed uint64, events int64) (machine.Result, error) {
+func (b *benchmark) simulate(p evidence.Profile, work float64, threads int, seed uint64, events int64) (machine.Result, error) {
 	m := machine.New(p, threads, seed)
 	m.Pinned = b.waiting == sleepsInKernel
 	return m.Run(machine.Limits{Time: kernelTime, Events: events, Memory: 1}, b.kernel(work))
 }
 
 // work returns the computation with which one thread of b has the measured rate. Time is linear in it.
-func (b *benchmark) work(p machine.Profile, measured float64) (float64, error) {
+func (b *benchmark) work(p evidence.Profile, measured float64) (float64, error) {
 	bare, err := b.rate(p, 0, 1, 0, judgeEvents)
 	slower, failed := b.rate(p, 1, 1, 0, judgeEvents)
 	return max((1/measured-1/bare)/(1/slower-1/bare), 0), cmp.Or(err, failed)

@@ -3,6 +3,7 @@ package predict
 import (
 	"math/rand/v2"
 
+	"xidlab/harness/evidence"
 	"xidlab/internal/machine"
 )
 
@@ -25,7 +26,7 @@ func writeEvery(n int) kernel {
 	return func(work float64) func(*machine.Core) int {
 		at, phases := newPlace(), rand.New(rand.NewPCG(1, 1))
 		lock := &machine.RWMutex{Writers: machine.Mutex{At: at}, At: at}
-		var counts [machine.MaxCores]int
+		var counts [evidence.MaxCores]int
 		for i := range counts {
 			counts[i] = phases.IntN(n)
 		}

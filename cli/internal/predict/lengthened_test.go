@@ -19,9 +19,9 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/predict/testdata/lengthened"
+	"xidlab/harness/evidence"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
-	"xidlab/internal/machine"
 )
 
 var profileFlag = flag.String("machine", predict.DefaultProfile, "the profile of BenchmarkSecondCPU")
@@ -137,8 +137,8 @@ func buildSimulator(b *testing.B) predict.Simulator {
 }
 
 // predictedGain withholds no figure.
-func (c *contest) predictedGain(b *testing.B, simulate predict.Simulator, on machine.Profile) float64 {
-	on.Validated = machine.Validity{Cores: 2, BusyLocks: 2}
+func (c *contest) predictedGain(b *testing.B, simulate predict.Simulator, on evidence.Profile) float64 {
+	on.Validated = evidence.Validity{Cores: 2, BusyLocks: 2}
 	p, err := predict.Sweep(b.Context(), simulate, predict.Settings{Machine: on, Seed: 1, Seeds: 3, Length: 1},
 		[]string{"lengthened"}, []predict.Workload{{Name: c.choose(b), Work: c.work}}, []int{1, 2})
 	if err != nil || len(p.Curves) == 0 {

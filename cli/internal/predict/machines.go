@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 )
 
 // AddMachine also predicts the variants of p on s.Machine. A variant that fails on any machine has no curve on any.
@@ -16,7 +15,7 @@ func AddMachine(ctx context.Context, p *evidence.Prediction, simulate Simulator,
 		return err
 	}
 	failed := func(variant, workload string) bool {
-		return slices.ContainsFunc(p.Failures, func(x result.Failure) bool {
+		return slices.ContainsFunc(p.Failures, func(x evidence.Failure) bool {
 			return x.Variant == variant && x.Workload == workload
 		})
 	}

@@ -22,7 +22,7 @@ import (
 	"xidlab/internal/test/testsize"
 )
 
-func profile(t *testing.T, name string) machine.Profile {
+func profile(t *testing.T, name string) evidence.Profile {
 	t.Helper()
 	p, err := LoadProfile(name)
 	if err != nil {
@@ -88,7 +88,7 @@ func TestPublishedMeasurements(t *testing.T) {
 
 // Rows with many threads are judged, so they must have no influence on the fit.
 func TestFitIgnoresJudgedRows(t *testing.T) {
-	machineOf := func(factor float64) machine.Profile {
+	machineOf := func(factor float64) evidence.Profile {
 		s := &series{chip: "x", source: "y", kernel: "atomic-add", rows: []evidence.Case{
 			{Threads: 1, Measured: 2e8, Fitted: true}, {Threads: 2, Measured: 5e7, Fitted: true}, {Threads: 8, Measured: 5e7 * factor},
 		}}
@@ -104,7 +104,7 @@ func TestFitIgnoresJudgedRows(t *testing.T) {
 }
 
 // works are what the variants of formula do in an operation.
-var works = map[string]machine.Work{"ops": {Op: 1000}, "calls": {Op: 100, Call: 200}, "copies": {Op: 100, Line: 500}}
+var works = map[string]evidence.Work{"ops": {Op: 1000}, "calls": {Op: 100, Call: 200}, "copies": {Op: 100, Line: 500}}
 
 // formula is a Simulator in which everything scales perfectly, and seed n is n times as fast.
 func formula(_ context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
@@ -147,8 +147,8 @@ func TestDriftWidensTheBand(t *testing.T) {
 
 // measuredOn returns a run of formula's variants on a machine. Its two-thread rows are faster
 // than perfect scaling by a factor.
-func measuredOn(t *testing.T, p machine.Profile, factor float64) *result.Run {
-	r := &result.Run{Env: result.Env{Allowed: "0-1", Online: "0-1", GOMAXPROCS: 2}}
+func measuredOn(t *testing.T, p evidence.Profile, factor float64) *result.Run {
+	r := &result.Run{Env: evidence.Env{Allowed: "0-1", Online: "0-1", GOMAXPROCS: 2}}
 	add := func(variant, workload string, threads int, rate float64) {
 		slice := result.Slice{Ops: 1000, Seconds: 1000 / rate, WorkerOps: make([]int64, threads), Contamination: result.Contamination{CoRun: 1}}
 		r.Rows = append(r.Rows, result.Row{Variant: variant, Workload: workload, Threads: threads, Slices: []result.Slice{slice}})
@@ -209,7 +209,7 @@ func TestFitKnowsWhetherThereIsACounter(t *testing.T) {
 		want           bool
 	}{{"amd64", "", false}, {"arm64", "", true}, {"amd64", "the counters differ", true}} {
 		r := measuredOn(t, profile(t, DefaultProfile), 1)
-		r.Env.Arch, r.Designs, r.Rows = c.arch, result.Designs{{Fallback: c.fallback}}, r.Rows[3:5]
+		r.Env.Arch, r.Designs, r.Rows = c.arch, evidence.Designs{{Fallback: c.fallback}}, r.Rows[3:5]
 		m, err := NewMeasurement(r, anyRow)
 		if err != nil {
 			t.Fatal(err)

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"unicode"
 
+	"xidlab/harness/evidence"
 	"xidlab/internal/limit"
-	"xidlab/internal/machine"
 	"xidlab/internal/textfile"
 )
 
@@ -33,16 +33,16 @@ func Profiles() (names []string) {
 }
 
 // LoadProfile returns the built-in profile of that name, or else reads the file.
-func LoadProfile(name string) (machine.Profile, error) {
+func LoadProfile(name string) (evidence.Profile, error) {
 	data, err := profiles.ReadFile("profiles/" + name + ".json")
 	own := err != nil
 	if own {
 		data, err = textfile.ReadFile(name, limit.SmallBytes)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		return machine.Profile{}, fmt.Errorf("there is no machine or file %q: choose from %s, or name a profile", name, strings.Join(Profiles(), ", "))
+		return evidence.Profile{}, fmt.Errorf("there is no machine or file %q: choose from %s, or name a profile", name, strings.Join(Profiles(), ", "))
 	}
-	var p machine.Profile
+	var p evidence.Profile
 	if err == nil {
 		p, err = decodeProfile(data)
 	}
@@ -55,7 +55,7 @@ func LoadProfile(name string) (machine.Profile, error) {
 	return p, nil
 }
 
-func decodeProfile(data []byte) (p machine.Profile, err error) {
+func decodeProfile(data []byte) (p evidence.Profile, err error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	d.DisallowUnknownFields()
 	switch err := d.Decode(&p); {

@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	"xidlab/harness/evidence"
-	"xidlab/internal/machine"
 )
 
 //go:embed published.csv
@@ -66,7 +65,7 @@ func Published(ctx context.Context, seed uint64) (trials []evidence.Trial, err e
 	if err != nil {
 		return nil, fmt.Errorf("read the published measurements: %w", err)
 	}
-	var p machine.Profile
+	var p evidence.Profile
 	for len(all) > 0 {
 		n := 1
 		for n < len(all) && all[n].chip == all[0].chip {
@@ -94,12 +93,12 @@ type chip []*series
 
 // fit returns a profile for the fitted rows. Those in which no thread sleeps determine the
 // latencies, and the others the costs of waiting.
-func (c chip) fit(ctx context.Context, seed uint64) (p machine.Profile, err error) {
+func (c chip) fit(ctx context.Context, seed uint64) (p evidence.Profile, err error) {
 	if p, err = LoadProfile(DefaultProfile); err != nil { // for the costs that no kernel uses
 		return p, err
 	}
 	p.Name, p.Basis = c[0].chip, fmt.Sprintf("Fitted to published measurements of up to %d threads.", fitUpTo)
-	p.Levels = []machine.Level{{Cores: fitUpTo}}
+	p.Levels = []evidence.CoreGroup{{Cores: fitUpTo}}
 	err = c.calibrate(p)
 	p.Costs.Atomic = c[0].atomic
 	stage := func(w waiting, events int64, values []float64, params ...*float64) (hasRows bool) {
@@ -134,7 +133,7 @@ var onlyAtomics = map[string]float64{"atomic-add": 1, "go-rwmutex-read": 2}
 
 // calibrate takes the time of an uncontended atomic in each source, and the computation of each
 // benchmark, from their one-thread rows.
-func (c chip) calibrate(p machine.Profile) (err error) {
+func (c chip) calibrate(p evidence.Profile) (err error) {
 	for _, s := range c {
 		bare := c[slices.IndexFunc(c, func(o *series) bool { return o.source == s.source && onlyAtomics[o.kernel] > 0 })]
 		s.atomic = significant(1e9 / bare.rows[0].Measured / onlyAtomics[bare.kernel])
@@ -146,13 +145,13 @@ func (c chip) calibrate(p machine.Profile) (err error) {
 	return nil
 }
 
-func (s *series) rate(p machine.Profile, threads int, seed uint64, eventsPerThread int64) (float64, error) {
+func (s *series) rate(p evidence.Profile, threads int, seed uint64, eventsPerThread int64) (float64, error) {
 	p.Costs.Atomic = cmp.Or(s.atomic, p.Costs.Atomic)
 	return kernels[s.kernel].rate(p, s.work, threads, seed, eventsPerThread*int64(threads))
 }
 
 // trial simulates every row on the profile, with as many cores as the rows need.
-func (c chip) trial(p machine.Profile, seed uint64) (t evidence.Trial, err error) {
+func (c chip) trial(p evidence.Profile, seed uint64) (t evidence.Trial, err error) {
 	p.Name, p.Levels = c[0].chip, slices.Clone(p.Levels)
 	for _, s := range c {
 		for _, row := range s.rows {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 )
@@ -23,7 +22,7 @@ type Workload struct {
 
 // Settings apply to every simulation.
 type Settings struct {
-	Machine machine.Profile
+	Machine evidence.Profile
 	Seed    uint64
 	Seeds   int     // simulations of each point
 	Length  float64 // of a simulation, as a multiple of the default
@@ -78,12 +77,12 @@ func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job
 	variant := jobs[0].Variant
 	for i, o := range outcomes {
 		if o.Lacks != "" {
-			p.Skipped = append(p.Skipped, result.Skip{Variant: variant, Workload: w.Name, Lacks: o.Lacks})
+			p.Skipped = append(p.Skipped, evidence.Skip{Variant: variant, Workload: w.Name, Lacks: o.Lacks})
 			return
 		}
 		if o.Failure != "" {
 			row := fmt.Sprint("seed ", jobs[i].Seed)
-			p.Failures = append(p.Failures, result.Failure{Variant: variant, Workload: w.Name, Threads: jobs[i].Cores, Row: row, Error: o.Failure})
+			p.Failures = append(p.Failures, evidence.Failure{Variant: variant, Workload: w.Name, Threads: jobs[i].Cores, Row: row, Error: o.Failure})
 			return
 		}
 	}

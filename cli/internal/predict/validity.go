@@ -8,7 +8,6 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/format"
-	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/parameter"
 )
@@ -24,8 +23,8 @@ const (
 
 // Validity returns the cores up to which a profile gives figures. No published case has a known
 // topology with several groups of cores.
-func Validity(p machine.Profile) machine.Validity {
-	return machine.Validity{
+func Validity(p evidence.Profile) evidence.Validity {
+	return evidence.Validity{
 		Cores:     min(cmp.Or(p.Validated.Cores, min(publishedCores, p.Levels[0].Cores)), p.Cores()),
 		BusyLocks: cmp.Or(p.Validated.BusyLocks, 1),
 		HandOvers: max(p.Validated.BusyLocks, mostHandOvers),
@@ -47,7 +46,7 @@ const (
 )
 
 // withheld returns why the simulations of a job give no figure, or "".
-func withheld(v machine.Validity, j job.Job, seeds []job.Outcome) string {
+func withheld(v evidence.Validity, j job.Job, seeds []job.Outcome) string {
 	cores := j.Cores
 	waitsForHandOvers := func(o job.Outcome) bool { return o.HandOvers > 0 && o.Blocked >= evidence.LimitingShare }
 	_, padding := parameter.Cut(j.Variant, "padding")

@@ -21,7 +21,7 @@ func TestHandOversWithholdOnlyFiguresThatTheyLimit(t *testing.T) {
 		{17, machine.Result{Blocked: limiting}, false},
 	} {
 		seeds := []job.Outcome{{}, {Result: c.result}}
-		reason := withheld(Validity(machine.Profile{Levels: []machine.Level{{Cores: 64}}}), job.Job{Cores: c.cores}, seeds)
+		reason := withheld(Validity(evidence.Profile{Levels: []evidence.CoreGroup{{Cores: 64}}}), job.Job{Cores: c.cores}, seeds)
 		if (reason != "") != c.withheld {
 			t.Errorf("%+v: %q", c, reason)
 		}

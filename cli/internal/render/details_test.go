@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
 
@@ -41,7 +42,7 @@ func TestWriteCollections(t *testing.T) {
 }
 
 func TestWriteScaling(t *testing.T) {
-	r := &result.Run{Env: result.Env{GOMAXPROCS: 8}}
+	r := &result.Run{Env: evidence.Env{GOMAXPROCS: 8}}
 	for _, n := range []int{1, 2, 3, 4, 8} {
 		r.Rows = append(r.Rows, result.Row{Workload: "w", Variant: "flat", Threads: n, Pinned: true, GC: "off", Slices: slicesOf(100*float64(n), n, 6)})
 		if n < 3 {
@@ -99,7 +100,7 @@ func TestDoubtfulDetails(t *testing.T) {
 		{[]result.Row{row("a", .4, 1), row("b", .4, 1)}, `^[^*]*commit +40 +40\n[^*]*$`},
 	} {
 		var out bytes.Buffer
-		if err := writeDetails(&out, &result.Run{Rows: c.rows, Env: result.Env{GOMAXPROCS: 2}}); err != nil || !regexp.MustCompile(c.want).MatchString(out.String()) {
+		if err := writeDetails(&out, &result.Run{Rows: c.rows, Env: evidence.Env{GOMAXPROCS: 2}}); err != nil || !regexp.MustCompile(c.want).MatchString(out.String()) {
 			t.Errorf("%v: got\n%s\nwant %s", err, out.String(), c.want)
 		}
 	}

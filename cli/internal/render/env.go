@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"io"
 
-	"xidlab/harness/result"
+	"xidlab/harness/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/pin"
 )
 
 // Env writes a description of the machine. order lists the CPUs in the order in which they are
 // assigned to workers.
-func Env(out io.Writer, e result.Env, order []int, procs int, memory int64, pinErr error, clock pin.Clock) error {
+func Env(out io.Writer, e evidence.Env, order []int, procs int, memory int64, pinErr error, clock pin.Clock) error {
 	limit := "none found"
 	if memory > 0 {
 		limit = fmt.Sprintf("%d MiB", memory>>20)

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/test/scorecardtest"
 )
@@ -23,8 +24,8 @@ func TestEveryStageHasItsRows(t *testing.T) {
 		r.Rows = append(r.Rows, row)
 	}
 	r.Busy, r.Facts = true, result.RunFacts{MarksLoad: true}
-	r.Skipped = []result.Skip{{Variant: "epoch", Workload: "retain", Lacks: "core.Retainer"}}
-	r.Failures = []result.Failure{{Variant: "osic", Workload: "mixed", Threads: 2, Error: "lost"}}
+	r.Skipped = []evidence.Skip{{Variant: "epoch", Workload: "retain", Lacks: "core.Retainer"}}
+	r.Failures = []evidence.Failure{{Variant: "osic", Workload: "mixed", Threads: 2, Error: "lost"}}
 	rows, err := csv.NewReader(bytes.NewReader(CSV([]*result.Run{r}))).ReadAll()
 	if err != nil {
 		t.Fatal(err)

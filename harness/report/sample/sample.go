@@ -19,7 +19,7 @@ import (
 var Variants = []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered"}
 
 // Machine is the machine that the synthetic results name.
-var Machine = result.Env{
+var Machine = evidence.Env{
 	OS: "linux", Arch: "amd64", CPU: "AMD EPYC 7R13 Processor", Online: "0-1", Allowed: "0-1", SMT: "off", Nodes: 1,
 	Caches: "L1d 32K, L1i 32K, L2 512K, L3 32768K", Governor: "unknown", Turbo: "unknown", Hypervisor: "kvm", Kernel: "6.1.0",
 	Mitigations: "spectre_v1: usercopy/swapgs barriers and __user pointer sanitization", Quota: "none",

@@ -1,18 +1,21 @@
 // Package job has the messages between xbench predict and its simulator processes.
 package job
 
-import "xidlab/internal/machine"
+import (
+	"xidlab/harness/evidence"
+	"xidlab/internal/machine"
+)
 
 // A Job asks for one simulation.
 type Job struct {
-	Variant  string          `json:"variant"`
-	Workload string          `json:"workload"`
-	Trace    string          `json:"trace,omitempty"` // the file that the workload replays, or BuiltInTrace
-	Cores    int             `json:"cores"`
-	Pinned   bool            `json:"pinned"`
-	Seed     uint64          `json:"seed"`
-	Machine  machine.Profile `json:"machine"`
-	Limits   machine.Limits  `json:"limits"`
+	Variant  string           `json:"variant"`
+	Workload string           `json:"workload"`
+	Trace    string           `json:"trace,omitempty"` // the file that the workload replays, or BuiltInTrace
+	Cores    int              `json:"cores"`
+	Pinned   bool             `json:"pinned"`
+	Seed     uint64           `json:"seed"`
+	Machine  evidence.Profile `json:"machine"`
+	Limits   machine.Limits   `json:"limits"`
 }
 
 // Variable is the environment variable that holds the Job of a simulator process, as JSON.

@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"unsafe"
 
+	"xidlab/harness/evidence"
 	"xidlab/internal/machine"
 )
 
@@ -27,7 +28,7 @@ func Plain(p unsafe.Pointer, size uintptr, write bool, site string) {
 	}
 	running()
 	if size > machine.LineSize {
-		c.Work(&machine.Work{Line: float64(size) / machine.LineSize})
+		c.Work(&evidence.Work{Line: float64(size) / machine.LineSize})
 	}
 	if e != nil {
 		touch(c, e.object, uintptr(p)-e.base, size, write)
@@ -56,7 +57,7 @@ const mapEvents = 16
 // Map charges an operation on the map m, whose contents count as one line.
 func Map(m unsafe.Pointer, write bool, site string) {
 	if c := running(); c != nil {
-		c.Work(&machine.Work{Map: 1})
+		c.Work(&evidence.Work{Map: 1})
 		current.machine.Count(mapEvents)
 		Plain(m, 1, write, site)
 	}
@@ -80,7 +81,7 @@ func Update(p unsafe.Pointer) {
 	if place := current.placeOf(p); place.Line != nil {
 		c.Update(place)
 	} else {
-		c.Work(&machine.Work{Atomic: 1})
+		c.Work(&evidence.Work{Atomic: 1})
 	}
 }
 
@@ -103,7 +104,7 @@ func Allocated(p unsafe.Pointer, of reflect.Type, count int, site string) {
 	o.layout = layout{of: of, start: uintptr(p) - o.base, array: count > 0, site: site}
 	if c := running(); c != nil {
 		o.owner = c
-		c.Work(&machine.Work{Alloc: 1, AllocLine: float64(size) / machine.LineSize})
+		c.Work(&evidence.Work{Alloc: 1, AllocLine: float64(size) / machine.LineSize})
 		current.machine.Allocate(size)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"math/bits"
 	"unsafe"
 
+	"xidlab/harness/evidence"
 	"xidlab/internal/machine"
 )
 
@@ -69,7 +70,7 @@ func SyncMap(p unsafe.Pointer, entries int, hash uint64, write bool) {
 	node.lock.At.Line = &node.line
 	if c.Load(node.lock.At, true); write {
 		node.lock.Lock(c)
-		c.Work(&machine.Work{Alloc: 1}) // the entry
+		c.Work(&evidence.Work{Alloc: 1}) // the entry
 		c.Update(node.lock.At)
 		node.lock.Unlock(c)
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
 
@@ -31,7 +32,7 @@ func Machine(cpus int) *result.Run {
 	list := "0-" + strconv.Itoa(cpus-1)
 	r.Env.CPU, r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS = "Synthetic Processor @ 2.90GHz", list, list, cpus
 	for _, law := range laws {
-		r.Designs = append(r.Designs, result.Design{Variant: law.variant, Models: law.models})
+		r.Designs = append(r.Designs, evidence.Design{Variant: law.variant, Models: law.models})
 		row := func(workload string, threads, samples int, params ...result.Param) result.Row {
 			n := float64(min(threads, cpus))
 			rate := n / (1 + law.sigma*(n-1) + law.kappa*n*(n-1))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
 
@@ -43,14 +44,14 @@ func Random(seed uint64, finalists func(*result.Run) []string) *result.Run {
 	return g.Run
 }
 
-var designs = []result.Design{
+var designs = []evidence.Design{
 	{Variant: "rwmutex"}, {Variant: "sharded"}, {Variant: "epoch"},
 	EpochTSC,
 	SessionsOnly("hekaton"),
-	{Variant: "pipeline", SessionsOnly: true, Facts: result.DesignFacts{Family: "pipeline", Timestamps: true}},
-	{Variant: "mine", Source: "1", Facts: result.DesignFacts{Family: "mine", Lacks: "core.Retainer"}},
+	{Variant: "pipeline", SessionsOnly: true, Facts: evidence.DesignFacts{Family: "pipeline", Timestamps: true}},
+	{Variant: "mine", Source: "1", Facts: evidence.DesignFacts{Family: "mine", Lacks: "core.Retainer"}},
 	{Variant: "stamps", Source: "2", SessionsOnly: true,
-		Facts: result.DesignFacts{Family: "stamps", Lacks: "core.Recoverer", Timestamps: true, Adapted: true}},
+		Facts: evidence.DesignFacts{Family: "stamps", Lacks: "core.Recoverer", Timestamps: true, Adapted: true}},
 }
 
 type generator struct {
@@ -63,7 +64,7 @@ type generator struct {
 
 func (g *generator) chance(p float64) bool { return g.Float64() < p }
 
-func (g *generator) add(d result.Design) {
+func (g *generator) add(d evidence.Design) {
 	if d.Variant == "stamps" && g.chance(0.5) { // such an engine changes the whole verdict
 		return
 	}

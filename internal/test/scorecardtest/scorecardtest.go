@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -32,16 +33,16 @@ func Ten() []Design {
 }
 
 // EpochTSC describes a variant of another one's design.
-var EpochTSC = result.Design{Variant: "epoch-tsc", Facts: result.DesignFacts{Family: "epoch"}}
+var EpochTSC = evidence.Design{Variant: "epoch-tsc", Facts: evidence.DesignFacts{Family: "epoch"}}
 
 // SessionsOnly describes a built-in variant that has no feature beyond sessions.
-func SessionsOnly(variant string) result.Design {
+func SessionsOnly(variant string) evidence.Design {
 	var lacks []string
 	for _, f := range format.Features {
 		lacks = append(lacks, f.Interface)
 	}
-	facts := result.DesignFacts{Family: variant, Lacks: strings.Join(lacks, ",")}
-	return result.Design{Variant: variant, SessionsOnly: true, Facts: facts}
+	facts := evidence.DesignFacts{Family: variant, Lacks: strings.Join(lacks, ",")}
+	return evidence.Design{Variant: variant, SessionsOnly: true, Facts: facts}
 }
 
 // Row returns a case in which the machine's speed changes from sample to sample.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/internal/format"
 	"xidlab/internal/pin"
 )
 
@@ -15,7 +16,7 @@ func ChosenCPUs(list string, top pin.Topology) ([]int, error) {
 	if list == "" {
 		return order, nil
 	}
-	ids, err := pin.ParseCPUList(list)
+	ids, err := format.ParseCPUList(list)
 	if err != nil {
 		return nil, fmt.Errorf("-cpus: %w", err)
 	}

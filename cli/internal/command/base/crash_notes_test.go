@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
 
@@ -22,8 +23,8 @@ func TestCrashKeepsWhatWasKnown(t *testing.T) {
 		t.Error("a command without a run goes on")
 	}
 
-	chosen := result.DesignFacts{Family: "chosen"}
-	rec, err := result.Create(t.TempDir(), result.Run{Started: time.Unix(1e9, 0), Designs: result.Designs{
+	chosen := evidence.DesignFacts{Family: "chosen"}
+	rec, err := result.Create(t.TempDir(), result.Run{Started: time.Unix(1e9, 0), Designs: evidence.Designs{
 		{Variant: "epoch", Facts: chosen}, {Variant: "mine"}, {Variant: "mine/n=1", Facts: chosen},
 		{Variant: "mine/n=2", Facts: chosen}, {Variant: "mine/n=3", Facts: chosen},
 	}})

@@ -6,14 +6,15 @@ import (
 	"runtime/debug"
 	"slices"
 
-	"xidlab/harness/result"
+	"xidlab/harness"
+	"xidlab/harness/evidence"
 	"xidlab/internal/pin"
 )
 
 // EnvOf describes the machine. Its GOMAXPROCS is the number of allowed CPUs, however many a command uses.
 // So all commands and releases give one machine the same fingerprint.
-func EnvOf(top pin.Topology, clock pin.Clock) result.Env {
-	env := result.ReadEnv(top, clock)
+func EnvOf(top pin.Topology, clock pin.Clock) evidence.Env {
+	env := harness.ReadEnv(top, clock)
 	env.GOMAXPROCS = len(top.Order())
 	return env
 }

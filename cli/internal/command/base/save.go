@@ -35,7 +35,7 @@ func NewSaver(inv *Invocation, dir, kind string) (*Saver, error) {
 		Kind: kind, Xbench: build.Version(), Command: append([]string{"xbench"}, inv.Args...), Started: time.Now(), Env: inv.ThisMachine(),
 		Designs: DesignsOf(inv.Known()),
 	}}
-	if err := evidence.Prepare(dir, s.File.Env); err != nil {
+	if err := result.Prepare(dir, s.File.Env); err != nil {
 		return nil, exit.EnvironmentError(err)
 	}
 	return s, nil
@@ -43,7 +43,7 @@ func NewSaver(inv *Invocation, dir, kind string) (*Saver, error) {
 
 // ThisMachine returns the environment as runs have it, so that one machine has one
 // folder.
-func (inv *Invocation) ThisMachine() result.Env { return EnvOf(inv.Topology(), inv.Clock()) }
+func (inv *Invocation) ThisMachine() evidence.Env { return EnvOf(inv.Topology(), inv.Clock()) }
 
 // Save writes the file, to which fill adds what its kind is about. It is partial if
 // something is missing.
@@ -56,7 +56,7 @@ func (s *Saver) Save(inv *Invocation, partial bool, fill func(*evidence.File)) e
 	if !partial && s.File.Finished.IsZero() {
 		s.File.Finished = time.Now()
 	}
-	path, err := s.File.Write(s.dir)
+	path, err := result.SaveEvidence(&s.File, s.dir)
 	if err != nil {
 		return exit.EnvironmentError(err)
 	}

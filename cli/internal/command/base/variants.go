@@ -10,6 +10,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness"
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/calllog"
@@ -130,9 +131,9 @@ func OneWriter(v variants.Variant) bool {
 }
 
 // DesignsOf describes variants for result files.
-func DesignsOf(list []variants.Variant) (designs result.Designs) {
+func DesignsOf(list []variants.Variant) (designs evidence.Designs) {
 	for _, v := range list {
-		designs = append(designs, result.Design{Variant: v.Name, Summary: v.Summary, Models: v.Models, Source: v.Source, Uninstrumented: v.Uninstrumented, Fallback: v.Fallback})
+		designs = append(designs, evidence.Design{Variant: v.Name, Summary: v.Summary, Models: v.Models, Source: v.Source, Uninstrumented: v.Uninstrumented, Fallback: v.Fallback})
 	}
 	return designs
 }

@@ -113,7 +113,7 @@ func formulaSimulator(midway func(context.Context)) func(context.Context, *base.
 	run := func(ctx context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
 		midway(ctx)
 		for _, j := range jobs {
-			o := job.Outcome{Result: machine.Result{Units: float64(j.Cores), Time: 100, Late: 1, Work: machine.Work{Op: 1000}}}
+			o := job.Outcome{Result: machine.Result{Units: float64(j.Cores), Time: 100, Late: 1, Work: evidence.Work{Op: 1000}}}
 			switch {
 			case j.Variant == "epoch-tsc":
 				o.Units, o.Readings = 2*o.Units, 2

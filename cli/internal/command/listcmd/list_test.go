@@ -11,15 +11,15 @@ import (
 	"testing/fstest"
 
 	"xidlab/cli/internal/command/commandtest"
+	"xidlab/harness/evidence"
 	"xidlab/harness/fitness"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/pin"
 )
 
 func TestCheckFitness(t *testing.T) {
 	m := fitness.Machine{
-		Root: fstest.MapFS{}, Env: result.Env{Turbo: "off", Hypervisor: "none", Quota: "none", Nodes: 1, Clock: "tsc"},
+		Root: fstest.MapFS{}, Env: evidence.Env{Turbo: "off", Hypervisor: "none", Quota: "none", Nodes: 1, Clock: "tsc"},
 		Topology: pin.Topology{CPUs: []pin.CPU{{ID: 0}, {ID: 1, Core: 1}}}, Pause: func() {},
 	}
 	var out bytes.Buffer

@@ -16,7 +16,6 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/sheet"
-	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/internal/atomicfile"
@@ -83,7 +82,7 @@ EXIT CODES
 		}
 		runs, err := f.load(inv, files)
 		if err != nil {
-			if file, _ := evidence.Load(files[0]); file != nil && file.Prediction != nil && len(files) == 1 {
+			if file, _ := result.LoadEvidence(files[0]); file != nil && file.Prediction != nil && len(files) == 1 {
 				return f.drawPrediction(inv, files[0], file)
 			}
 			return exit.UsageError(err)

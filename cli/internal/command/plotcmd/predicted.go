@@ -9,15 +9,13 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
-	"xidlab/internal/scaling"
 )
 
 // drawPrediction writes the slides of a prediction that was read from path.
 func (f *plotFlags) drawPrediction(inv *base.Invocation, path string, file *evidence.File) error {
-	slides, err := f.slides(inv, scaling.Validated(file))
+	slides, err := f.slides(inv, file)
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("%s: %w", path, err))
 	}
@@ -48,7 +46,7 @@ func (f *plotFlags) slides(inv *base.Invocation, file *evidence.File) (slides []
 		for _, p := range all {
 			p.Curves = slices.DeleteFunc(p.Curves, func(c evidence.Curve) bool { return !slices.Contains(shown, c.Variant) })
 			p.Withheld = slices.DeleteFunc(p.Withheld, func(w evidence.Withheld) bool { return !slices.Contains(shown, w.Variant) })
-			p.Failures = slices.DeleteFunc(p.Failures, func(x result.Failure) bool { return !slices.Contains(shown, x.Variant) })
+			p.Failures = slices.DeleteFunc(p.Failures, func(x evidence.Failure) bool { return !slices.Contains(shown, x.Variant) })
 		}
 	}
 	var names []string

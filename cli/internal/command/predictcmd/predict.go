@@ -23,6 +23,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/plot"
+	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
@@ -253,7 +254,7 @@ func newPrediction(inv *base.Invocation, f *predictFlags, kind string) (*evidenc
 		Started: time.Now(), Env: inv.ThisMachine(),
 	}
 	if f.save != "" {
-		if err := evidence.Prepare(f.save, file.Env); err != nil {
+		if err := result.Prepare(f.save, file.Env); err != nil {
 			return nil, exit.EnvironmentError(err)
 		}
 	}
@@ -267,7 +268,7 @@ func presentPrediction(inv *base.Invocation, f *predictFlags, file *evidence.Fil
 	if f.save != "" {
 		var path string
 		var plots []string
-		if path, err = file.Write(f.save); err == nil {
+		if path, err = result.SaveEvidence(file, f.save); err == nil {
 			paths = "\nsaved    " + path + "\n"
 		}
 		if err == nil && f.plots {

@@ -41,7 +41,7 @@ func TestSimulator(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	profile.Validated = machine.Validity{Cores: profile.Cores(), BusyLocks: profile.Cores()} // every simulation is looked at
+	profile.Validated = evidence.Validity{Cores: profile.Cores(), BusyLocks: profile.Cores()} // every simulation is looked at
 	sweep := func(variants, workloads string, cores ...int) *evidence.Prediction {
 		chosen, err := f.chosenWorkloads(workloads)
 		if err != nil {

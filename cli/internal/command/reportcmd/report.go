@@ -15,6 +15,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
+	"xidlab/harness/evidence"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
@@ -68,7 +69,7 @@ EXIT CODES
 			return exit.UsageError(err)
 		}
 		var runs []*result.Run
-		var designs result.Designs
+		var designs evidence.Designs
 		for _, f := range files {
 			if f.Run != nil {
 				runs, designs = append(runs, f.Run), append(designs, f.Run.Designs...)

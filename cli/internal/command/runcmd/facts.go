@@ -8,6 +8,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/build"
@@ -34,13 +35,13 @@ func runFacts(f *runFlags, p *runPlan, begun *result.Run) result.RunFacts {
 }
 
 // designsOf describes all known variants, and asks the managers of the chosen ones what they offer.
-func designsOf(inv *base.Invocation, chosen []variants.Variant) result.Designs {
+func designsOf(inv *base.Invocation, chosen []variants.Variant) evidence.Designs {
 	designs := base.DesignsOf(inv.Known())
 	for _, v := range chosen {
-		d := &designs[slices.IndexFunc(designs, func(d result.Design) bool { return d.Variant == v.Name })]
+		d := &designs[slices.IndexFunc(designs, func(d evidence.Design) bool { return d.Variant == v.Name })]
 		d.SessionsOnly = base.SessionsOnly(v)
 		family := cmp.Or(v.Family, parameter.Base(v.Name))
-		d.Facts = result.DesignFacts{Family: family, Lacks: lifecycle.Ask(v.New, missingFeatures)}
+		d.Facts = evidence.DesignFacts{Family: family, Lacks: lifecycle.Ask(v.New, missingFeatures)}
 		d.Facts.Timestamps = base.HasTimestamps(v)
 		if base.BuiltIn(v) || v.Fallback != "" {
 			d.Facts.Defaults = parameter.Defaults(parameter.OfVariant(parameter.Base(v.Name), runtime.GOMAXPROCS(0)))

@@ -13,6 +13,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
@@ -131,7 +132,7 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 		err = exit.EnvironmentError(err)
 	case err == nil && len(rec.Run().Measured()) == 0 && len(rec.Run().Skipped) > 0:
 		err = exit.UsageError(errors.New("every workload was skipped for a missing capability: choose others with -workload"))
-		if slices.ContainsFunc(rec.Run().Skipped, func(s result.Skip) bool { return s.Lacks == format.Commits }) {
+		if slices.ContainsFunc(rec.Run().Skipped, func(s evidence.Skip) bool { return s.Lacks == format.Commits }) {
 			err = exit.UsageError(errors.New("too few transactions committed: lower ops, skew, workers or aborts"))
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/check"
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
@@ -117,7 +118,7 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	cfg.StallLimit, cfg.CPUTime = endure.StallLimit(cfg.Goroutines, s.plan.machine.procs), endure.ReadCPUTime
 	for i, v := range pending {
 		if err := lifecycle.Ask(v.New, func(m core.Manager) error { return workload.NeedOpen(m, cfg.Goroutines) }); err != nil && !base.OneWriter(v) {
-			s.rec.Skip(result.Skip{Variant: v.Name, Workload: "endurance", Lacks: workload.Lacks(err)})
+			s.rec.Skip(evidence.Skip{Variant: v.Name, Workload: "endurance", Lacks: workload.Lacks(err)})
 			show.Clear()
 			s.Note(fmt.Sprintf("%s skips the endurance run, which needs %s: lower -goroutines", v.Name, workload.Lacks(err)))
 			continue

@@ -7,6 +7,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
+	"xidlab/harness/evidence"
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -46,7 +47,7 @@ func (p *runPlan) considerUsers(inv *base.Invocation) (err error) {
 func (p *runPlan) skippedUsers(r *result.Run) (text string) {
 	measured := slices.Concat(r.Variants(), r.StoreRun().Variants())
 	for _, v := range p.variants {
-		i := slices.IndexFunc(r.Skipped, func(s result.Skip) bool { return s.Variant == v.Name })
+		i := slices.IndexFunc(r.Skipped, func(s evidence.Skip) bool { return s.Variant == v.Name })
 		if i >= 0 && r.Concluded && !base.BuiltIn(v) && !violates(r, v.Name) && !slices.Contains(measured, v.Name) {
 			text += format.Paragraph("", 2, notMeasured(v, r.Skipped[i].Lacks)+".")
 		}

@@ -1,4 +1,4 @@
-package machine
+package evidence
 
 import (
 	"errors"
@@ -8,18 +8,15 @@ import (
 // MaxCores is the size of the largest machine.
 const MaxCores = 256
 
-// LineSize is the size of a cache line in bytes.
-const LineSize = 64
-
 // A Profile describes a machine. All times are in nanoseconds.
 type Profile struct {
 	Name  string `json:"name"`
 	Basis string `json:"basis"` // where its figures come from, a sentence
 
 	// Levels are nested groups of consecutive cores, smallest first. The last is the machine.
-	Levels []Level `json:"levels"`
-	Hold   float64 `json:"hold"`  // a writer keeps a line this long against other writers
-	Share  float64 `json:"share"` // a line serves one read miss in this time
+	Levels []CoreGroup `json:"levels"`
+	Hold   float64     `json:"hold"`  // a writer keeps a line this long against other writers
+	Share  float64     `json:"share"` // a line serves one read miss in this time
 
 	Spin    float64 `json:"spin"`    // one round of a sync.Mutex waiter's spinning
 	Signal  float64 `json:"signal"`  // waking a thread delays the waker by this time
@@ -48,8 +45,8 @@ type Validity struct {
 	HandOvers int `json:"hand_overs,omitempty"`
 }
 
-// A Level is a group of cores, such as a socket.
-type Level struct {
+// A CoreGroup is a group of cores, such as a socket.
+type CoreGroup struct {
 	Cores    int     `json:"cores"`
 	Transfer float64 `json:"transfer"` // latency of a miss that another core of the group serves
 }
@@ -76,21 +73,11 @@ func (w *Work) Time(costs *Work) float64 {
 		w.Alloc*costs.Alloc + w.AllocLine*costs.AllocLine + w.Map*costs.Map
 }
 
-func (w *Work) add(v *Work) {
-	w.Op += v.Op
-	w.Call += v.Call
-	w.Atomic += v.Atomic
-	w.Line += v.Line
-	w.Alloc += v.Alloc
-	w.AllocLine += v.AllocLine
-	w.Map += v.Map
-}
-
 // Cores returns the number of cores.
 func (p *Profile) Cores() int { return p.Levels[len(p.Levels)-1].Cores }
 
-// The range of a time in a profile. The lower limit keeps virtual time advancing.
-const minTime, maxTime = 0.001, 1e7
+// MinTime and maxTime limit a time in a profile. The lower limit keeps virtual time advancing.
+const MinTime, maxTime = 0.001, 1e7
 
 // Check returns an error unless the machine can be simulated.
 func (p *Profile) Check() error {
@@ -117,8 +104,8 @@ func (p *Profile) Check() error {
 		below, times = l.Cores, append(times, figure{"transfer", l.Transfer})
 	}
 	for _, t := range times {
-		if !(t.value >= minTime && t.value <= maxTime) {
-			return fmt.Errorf("%q is %v: give nanoseconds from %v to %.0f", t.name, t.value, minTime, maxTime)
+		if !(t.value >= MinTime && t.value <= maxTime) {
+			return fmt.Errorf("%q is %v: give nanoseconds from %v to %.0f", t.name, t.value, MinTime, maxTime)
 		}
 	}
 	if !(p.Band >= 1 && p.Band <= 100) {

@@ -1,4 +1,4 @@
-package result
+package harness
 
 import "golang.org/x/sys/unix"
 

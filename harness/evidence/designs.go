@@ -1,4 +1,4 @@
-package result
+package evidence
 
 import (
 	"cmp"
@@ -84,6 +84,26 @@ func (list Designs) ModelNote(variants []string) []string {
 // A Skip is a workload that a variant could not run.
 type Skip struct {
 	Variant  string `json:"variant"`
-	Workload string `json:"workload"` // the workload's name, as returned by [Row.FullName]
+	Workload string `json:"workload"` // the workload's name with its parameters
 	Lacks    string `json:"lacks"`    // the capability that the variant lacks, such as "core.Retainer"
+}
+
+// DesignFacts describe a variant of a run.
+type DesignFacts struct {
+	Family   string `json:"family"`             // the variant that stands for its design, which may be itself
+	Defaults string `json:"defaults,omitempty"` // of its parameters, such as "/block=64"
+	Lacks    string `json:"lacks,omitempty"`    // interfaces with features, such as "core.Pinner,core.Recoverer"
+	// Adapted is set for a user's engine with only sessions. It may have features that its adapter lacks.
+	Adapted bool `json:"adapted,omitempty"`
+	// Timestamps is set for an engine of package core/timestamp, which needs no xids in the rows.
+	Timestamps bool `json:"timestamps,omitempty"`
+}
+
+// A Failure is a contract violation that a workload detected. Its row has no samples.
+type Failure struct {
+	Variant  string `json:"variant"`
+	Workload string `json:"workload"` // the workload's name with its parameters
+	Threads  int    `json:"threads"`
+	Row      string `json:"row"` // the benchmark case's name
+	Error    string `json:"error"`
 }
