@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/aclements/go-moremath/stats"
+	"golang.org/x/perf/benchmath"
 
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
@@ -172,8 +172,11 @@ func spreads(logs [][]float64) (between, within float64) {
 		}
 		medians[0], medians[1] = append(medians[0], median(halves[0])), append(medians[1], median(halves[1]))
 	}
+	mean := func(x []float64) float64 {
+		return benchmath.AssumeNormal.Summary(benchmath.NewSample(slices.Clone(x), &benchmath.DefaultThresholds), 0.95).Center
+	}
 	for order := range medians[0] {
-		between += (medians[0][order] - stats.Mean(medians[0])) * (medians[1][order] - stats.Mean(medians[1]))
+		between += (medians[0][order] - mean(medians[0])) * (medians[1][order] - mean(medians[1]))
 	}
 	const deviationsPerMedian = 1.4826 // of a normal distribution
 	return math.Sqrt(max(between, 0) / float64(len(medians[0])-1)), deviationsPerMedian * median(deviations)

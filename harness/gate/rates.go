@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/aclements/go-moremath/stats"
+	"xidlab/harness/stats"
 
 	"xidlab/internal/format"
 )
@@ -58,8 +58,7 @@ const (
 // of all slowdowns would rarely pass so many of these.
 func tooManyLost(slowed map[Verdict]int) bool {
 	const level = 0.05 + 1e-9 // one of one is exactly at the level
-	lost := stats.BinomialDist{N: slowed[Pass] + slowed[Fail] + slowed[Inconclusive], P: MostLost}
-	return 1-lost.CDF(float64(slowed[Pass]-1)) <= level
+	return 1-stats.AtMost(slowed[Pass]-1, slowed[Pass]+slowed[Fail]+slowed[Inconclusive], MostLost) <= level
 }
 
 // Verdict returns FAIL if the rate of false FAILs exceeds its limit, or if a binomial test shows that

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/aclements/go-moremath/stats"
+	"golang.org/x/perf/benchmath"
 )
 
 // simulations is how many whole runs of the gate are simulated in each condition.
@@ -107,9 +107,9 @@ func mutantFails(m *machine, _ uint64) bool {
 					sides[side] = append(sides[side], m.slice(0))
 				}
 			}
-			a, b := stats.Sample{Xs: sides[A]}, stats.Sample{Xs: sides[B]}
-			test, err := stats.TwoSampleWelchTTest(a, b, stats.LocationLess)
-			if err == nil && test.P < 0.05 && b.Mean() > (1+DefaultThreshold)*a.Mean() {
+			welch := benchmath.AssumeNormal // its P is two-sided, so 0.1 is 5 % on one side
+			a, b := benchmath.NewSample(sides[A], &benchmath.DefaultThresholds), benchmath.NewSample(sides[B], &benchmath.DefaultThresholds)
+			if welch.Compare(a, b).P < 0.1 && welch.Summary(b, 0.95).Center > (1+DefaultThreshold)*welch.Summary(a, 0.95).Center {
 				return true
 			}
 		}

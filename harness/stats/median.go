@@ -5,8 +5,6 @@ import (
 	"math"
 	"slices"
 	"sort"
-
-	"github.com/aclements/go-moremath/stats"
 )
 
 // DefaultConfidence is the confidence level that [Summarize] uses.
@@ -50,7 +48,21 @@ func SummarizeAt(values []float64, confidence float64) Summary {
 // r'th smallest and the r'th largest of n values: not fewer than r of them lie
 // below it, nor above it.
 func covers(n, r int) float64 {
-	return max(1-2*stats.BinomialDist{N: n, P: 0.5}.CDF(float64(r-1)), 0)
+	return max(1-2*AtMost(r-1, n, 0.5), 0)
+}
+
+// AtMost returns the chance of at most k successes in n independent trials. Each trial succeeds with the chance p, which
+// must lie strictly between 0 and 1.
+func AtMost(k, n int, p float64) (chance float64) {
+	if k >= n {
+		return 1
+	}
+	term := float64(n) * math.Log2(1-p) // in logarithms, because the first terms can underflow
+	for i := 0; i <= k; i++ {
+		chance += math.Exp2(term)
+		term += math.Log2(float64(n-i) / float64(i+1) * p / (1 - p))
+	}
+	return min(chance, 1)
 }
 
 // Need returns the number of values needed for an interval with the given confidence, which must be below 1.

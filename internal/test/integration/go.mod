@@ -33,7 +33,6 @@ require (
 	github.com/jinzhu/now v1.1.5 // indirect
 	github.com/klauspost/compress v1.21.1 // indirect
 	github.com/loov/hrtime v1.0.3 // indirect
-	github.com/moby/sys/mountinfo v0.8.0 // indirect
 	github.com/prometheus/procfs v0.23.0 // indirect
 	github.com/ulikunitz/xz v0.5.18 // indirect
 	golang.org/x/image v0.49.0 // indirect
