@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"xidlab/harness/evidence"
+	"xidlab/harness/report"
 	"xidlab/internal/format"
 	"xidlab/internal/scaling"
-	"xidlab/internal/tabulate"
 )
 
 func predictionVerbs() map[string]verb {
@@ -135,7 +135,7 @@ func limitsTable(_ *cells, f *file, _ *call, _ style) grid {
 	}
 	longest := evidence.Longest(all[0])
 	endsEarly := func(c evidence.Curve) bool { return len(c.Points) < len(longest.Points) }
-	g := gridOf(tabulate.Limits(f.evidence.Prediction, slices.DeleteFunc(slices.Clone(all[0]), endsEarly)), "")
+	g := gridOf(report.LimitsTable(slices.DeleteFunc(slices.Clone(all[0]), endsEarly)), "")
 	g.note = "Predicted for " + format.Code(longest.Workload) + ", not measured. Curves that end early are left out."
 	return g
 }

@@ -9,10 +9,9 @@ import (
 	"strings"
 
 	"xidlab/harness/costs"
-	"xidlab/harness/evidence"
+	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/tabulate"
 	"xidlab/variants"
 )
 
@@ -247,39 +246,22 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 
 // evidenceTable is the table that the report has for the same evidence. The option variant selects rows.
 func evidenceTable(_ *cells, f *file, c *call, s style) grid {
-	var t *tabulate.Table
-	switch e := f.evidence; e.Kind {
-	case evidence.KindExplore:
-		t = tabulate.Explore(e.Explore)
-	case evidence.KindMutants:
-		t = tabulate.Mutants(e.Mutants)
-	case evidence.KindCheck:
-		t = tabulate.Check(e.Check, s.percent)
-	case evidence.KindIsolation:
-		t = tabulate.Isolation(e.Isolation)
-	case evidence.KindSelfTest:
-		t = tabulate.SelfTest(e.SelfTest)
-	case evidence.KindValidation:
-		t = tabulate.Targets(e.Validation)
-	default:
+	t := report.EvidenceTable(f.evidence, s.percent)
+	if t == nil {
 		return grid{}
 	}
 	return gridOf(t, c.opt("variant"))
 }
 
 // gridOf returns the rows of one variant, or all rows for "".
-func gridOf(t *tabulate.Table, variant string) grid {
-	g := grid{align: t.Align}
-	for _, head := range t.Heads {
-		g.head = append(g.head, strings.ToLower(head))
+func gridOf(t *report.Table, variant string) (g grid) {
+	for _, c := range t.Columns {
+		g.head, g.align = append(g.head, strings.ToLower(string(c.Head))), g.align+map[bool]string{true: "r", false: "l"}[c.Number]
 	}
 	for _, r := range t.Rows {
 		var row []string
 		for _, c := range r.Cells {
-			if c.Code != "" {
-				c.Text = format.Code(c.Code) + c.Text
-			}
-			row = append(row, c.Text)
+			row = append(row, string(c.Text))
 		}
 		if variant == "" || r.Variant == variant {
 			g.rows = append(g.rows, row)

@@ -7,7 +7,6 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/format"
-	"xidlab/internal/tabulate"
 )
 
 // newest returns the newest evidence of a kind, nil if there is none.
@@ -54,7 +53,7 @@ func (m *model) detail(s *Section, id, kind string, write func(*Section, *eviden
 func (m *model) explored(s *Section, f *evidence.File) {
 	e := f.Explore
 	if len(e.Searches) > 0 {
-		t := tableOf(tabulate.Explore(e), "Number of programs, by how completely they were searched. Complete: every "+
+		t := exploreTable(e).captioned("Number of programs, by how completely they were searched. Complete: every " +
 			"interleaving. Bounded: up to a preemption bound. Incomplete: until the budget ran out.")
 		if f.Partial {
 			t.Notes = append(t.Notes, "The search was interrupted.")
@@ -136,7 +135,7 @@ func (m *model) waits(s *Section, f *evidence.File) {
 
 // stressed is what real threads did, recorded and judged.
 func (m *model) stressed(s *Section, f *evidence.File) {
-	t := tableOf(tabulate.Check(f.Check, percent),
+	t := checkTable(f.Check, percent).captioned(
 		"Recorded histories of real threads. A violation is a result that no valid order of the operations explains.")
 	t.column("Verdict")
 	for i, x := range f.Check.Subjects {
@@ -153,7 +152,7 @@ func whole(n int) Text { return Text(thousands(float64(n))) }
 
 // isolated is which anomalies each isolation level showed.
 func (m *model) isolated(s *Section, f *evidence.File) {
-	t := tableOf(tabulate.Isolation(f.Isolation),
+	t := isolationTable(f.Isolation).captioned(
 		"Anomalies at each isolation level, with the number of runs that showed them.")
 	for i, row := range t.Rows {
 		t.Rows[i].Group = i == 0 || row.Variant != t.Rows[i-1].Variant
@@ -176,7 +175,7 @@ func (m *model) mutants(s *Section) {
 	}
 	t.column("Mutant", "Bug")
 	for _, name := range evidence.Layers {
-		t.column(tabulate.LayerTitles[name])
+		t.column(layerTitles[name])
 	}
 	for i := range f.Mutants.Mutants {
 		x := &f.Mutants.Mutants[i]
@@ -201,7 +200,7 @@ func (m *model) mutants(s *Section) {
 		s.say(Text(fmt.Sprintf("**%d of %d mutants survived**: %s.", len(all.Survivors), all.Mutants, and(format.Codes(all.Survivors)))))
 	}
 	t.Command = again(f)
-	s.add(tableOf(tabulate.Mutants(f.Mutants), "Mutants by test layer."), t)
+	s.add(mutantsTable(f.Mutants).captioned("Mutants by test layer."), t)
 }
 
 // gate is how often the regression gate was right.
@@ -211,8 +210,8 @@ func (m *model) gate(s *Section) {
 		return
 	}
 	s.add(Heading{"gate", "Error rates of the regression gate"})
-	t := tableOf(tabulate.SelfTest(f.SelfTest), Text("Verdicts of the gate on identical sources, "+
-		"and with some benchmarks slowed by "+percent(f.SelfTest.Slowdown)+"."))
+	t := selfTestTable(f.SelfTest).captioned(Text("Verdicts of the gate on identical sources, " +
+		"and with some benchmarks slowed by " + percent(f.SelfTest.Slowdown) + "."))
 	t.Command = again(f)
 	s.add(t)
 }

@@ -9,7 +9,6 @@ import (
 	"xidlab/harness/plot"
 	"xidlab/internal/format"
 	"xidlab/internal/scaling"
-	"xidlab/internal/tabulate"
 )
 
 // predicted shows the newest prediction. It has no part in the recommendation.
@@ -72,13 +71,13 @@ func (m *model) curves(s *Section, f *evidence.File) {
 }
 
 func limitTable(p *evidence.Prediction, curves []evidence.Curve) *Table {
-	return tableOf(tabulate.Limits(p, curves),
-		"Predicted on "+literal(p.Machine.Name)+" at the end of each curve: "+
+	return LimitsTable(curves).captioned(
+		"Predicted on " + literal(p.Machine.Name) + " at the end of each curve: " +
 			"the cache line for which cores wait longest, and the share of their time.")
 }
 
 func validationTable(f *evidence.File) *Table {
-	t := tableOf(tabulate.Targets(f.Validation),
+	t := targetsTable(f.Validation).captioned(
 		"Predictions against measurements that were not used to fit the simulated machine.")
 	t.Command = again(f)
 	return t

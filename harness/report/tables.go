@@ -6,25 +6,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/tabulate"
 )
-
-// tableOf returns a table of evidence in the markup of the report.
-func tableOf(from *tabulate.Table, caption Text) *Table {
-	t := &Table{Caption: caption}
-	for i, head := range from.Heads {
-		t.columns(from.Align[i] == 'r', []string{head})
-	}
-	for _, r := range from.Rows {
-		row := Row{Variant: r.Variant}
-		for _, c := range r.Cells {
-			name := Text(when(c.Code != "", format.Code(c.Code)))
-			row.Cells = append(row.Cells, Cell{name + literal(c.Text), Mark(c.Mark)})
-		}
-		t.Rows = append(t.Rows, row)
-	}
-	return t
-}
 
 // A measure is one named value of a benchmark case.
 type measure struct {
