@@ -21,16 +21,7 @@ type count struct {
 // counts lists them by name.
 var counts = map[string]count{
 	"programs": {"harness/explore", func(*engine) (int, error) { return len(explore.Programs), nil }},
-	"serializable-programs": {"harness/explore", func(*engine) (n int, err error) {
-		for _, p := range explore.Programs {
-			if strings.Contains(p.Text, "BeginSerializable") {
-				n++
-			}
-		}
-		return n, nil
-	}},
-
-	"cases": {"core/coretest", (*engine).kitCases},
+	"cases":    {"core/coretest", (*engine).kitCases},
 }
 
 var codeVerbs = map[string]verb{

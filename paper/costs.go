@@ -14,7 +14,7 @@ func costLines(run *result.Run) []costs.Line {
 }
 
 var costVerbs = map[string]verb{
-	"costs": {"costs pass|miss|unknown|lines [variant=NAME]", func(e *engine, c *call, s style) (value, error) {
+	"costs": {"costs pass|miss|unknown [variant=NAME]", func(e *engine, c *call, s style) (value, error) {
 		if err := c.want("what to count"); err != nil {
 			return value{}, err
 		}
@@ -31,9 +31,7 @@ var costVerbs = map[string]verb{
 		switch what := c.args[0]; what {
 		case "pass", "miss", "unknown":
 			return countValue(counts[costs.Verdict(what)], f.path), nil
-		case "lines":
-			return countValue(len(lines), f.path), nil
 		}
-		return value{}, unknown("count of costs", c.args[0], []string{"pass", "miss", "unknown", "lines"})
+		return value{}, unknown("count of costs", c.args[0], []string{"pass", "miss", "unknown"})
 	}},
 }

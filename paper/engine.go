@@ -57,7 +57,7 @@ func (e *engine) evalFields(list []string, quoted []bool) (value, error) {
 	if !ok {
 		return value{}, unknown("verb", c.verb, slices.Collect(maps.Keys(all)))
 	}
-	s := style{digits: 3, bare: c.flag("bare")}
+	s := style{digits: 3}
 	if d := c.opt("digits"); d != "" {
 		if s.digits, err = strconv.Atoi(d); err != nil || s.digits < 1 || s.digits > 9 {
 			return value{}, fmt.Errorf("digits=%s: give 1 to 9", d)

@@ -225,16 +225,14 @@ func splitComma(s string) []string {
 
 // writeKeys lists the verbs.
 func writeKeys(w io.Writer) {
-	fmt.Fprint(w, "GENERATED, <!--=KEY-->…<!--/-->; bare: without a unit, digits=N: significant ones\n")
+	fmt.Fprint(w, "GENERATED, <!--=KEY-->…<!--/-->; digits=N: significant ones\n")
 	all := verbs()
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		fmt.Fprintf(w, "  %s\n", all[name].usage)
 	}
 	fmt.Fprintf(w, "  counts: %s\n  tables: %s\n", strings.Join(slices.Sorted(maps.Keys(counts)), ", "), strings.Join(slices.Sorted(maps.Keys(tables())), ", "))
 	fmt.Fprint(w, "CLAIMED, <!--?KEY-->a sentence<!--/-->\n")
-	for _, name := range slices.Sorted(maps.Keys(rowClaims)) {
-		fmt.Fprintf(w, "  %s %s\n", name, pairUsage)
-	}
+	fmt.Fprintf(w, "  faster %s\n", pairUsage)
 	fmt.Fprint(w, "  KEY <|<=|=|!=|>=|> KEY or a number\n")
 }
 

@@ -17,20 +17,6 @@ func predictionVerbs() map[string]verb {
 	return map[string]verb{
 		"predicted": {"predicted WORKLOAD VARIANT@CORES[/VARIANT,...@CORES] [in=predict]: a rate, or its ratio to the best of others", (*engine).predicted},
 		"reach":     {"reach WORKLOAD VARIANT,...: how far each is predicted to scale, in sentences", (*engine).reach},
-		"crossover": {"crossover WORKLOAD", func(e *engine, c *call, _ style) (value, error) {
-			if err := c.want("a workload"); err != nil {
-				return value{}, err
-			}
-			curves, f, err := e.curves("predict", c.args[0])
-			if err != nil {
-				return value{}, err
-			}
-			x, ok := f.evidence.Prediction.Crossover(curves)
-			if !ok {
-				return value{}, fmt.Errorf("%s has only one variant", f.path)
-			}
-			return numValue(float64(x.From), x.Sentence(format.Code), f.path), nil
-		}},
 		"scaling": {"scaling WORKLOAD VARIANT [in=main]: throughput with two threads over that with one", func(e *engine, c *call, s style) (value, error) {
 			if err := c.want("a workload", "a variant"); err != nil {
 				return value{}, err

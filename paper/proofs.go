@@ -3,21 +3,22 @@ package main
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"xidlab/harness/evidence"
 )
 
 // evidenceVerbs are about what the correctness commands found out.
 var evidenceVerbs = map[string]verb{
-	"explore":   evidenceVerb(explored, "explore searches|programs|complete|bounded|cut|lacks|wrong|not-searched|executions|redundant|steps|longest [variant=NAME] [program=NAME]"),
-	"mutants":   evidenceVerb(mutants, "mutants all|faults|small|killed|survived|claimed|only [layer=explore|progress|kit|stress] [variant=NAME]"),
-	"check":     evidenceVerb(checked, "check recordings|operations|answers|overlapped|raced|violations [variant=NAME]"),
-	"isolation": evidenceVerb(isolated, "isolation transactions|forbidden [level=NAME]"),
-	"selftest":  evidenceVerb(selfTested, "selftest same-runs|same-fail|same-pass|same-inconclusive|slowed-runs|slowed-runs-found|slowed|slowed-found|slowed-lost|slowed-inconclusive|other|other-fail|periodic|periodic-found|periodic-lost|one-time|one-time-pass|one-time-fail|threshold|slowdown|alpha|dropped|blocks"),
+	"explore":   evidenceVerb(explored, "explore wrong"),
+	"mutants":   evidenceVerb(mutants, "mutants all|faults|small|survived"),
+	"check":     evidenceVerb(checked, "check violations"),
+	"isolation": evidenceVerb(isolated, "isolation transactions|forbidden"),
+	"selftest":  evidenceVerb(selfTested, "selftest slowed-runs|slowed-runs-found|slowed|slowed-lost|slowdown|alpha"),
 }
 
 // evidenceVerb is a verb that takes one figure from the evidence of the same name.
-func evidenceVerb(figure func(*file, *call, style) (value, error), usage string) verb {
+func evidenceVerb(figures func(*evidence.File, style) map[string]value, usage string) verb {
 	return verb{usage, func(e *engine, c *call, s style) (value, error) {
 		if err := c.want("what to count"); err != nil {
 			return value{}, err
@@ -26,133 +27,70 @@ func evidenceVerb(figure func(*file, *call, style) (value, error), usage string)
 		if err != nil {
 			return value{}, err
 		}
-		return figure(f, c, s)
+		all := figures(f.evidence, s)
+		v, ok := all[c.args[0]]
+		if !ok {
+			return value{}, unknown("figure of "+c.verb, c.args[0], slices.Collect(maps.Keys(all)))
+		}
+		v.from = []string{f.path}
+		return v, nil
 	}}
 }
 
-// tally adds up what one counts for each of the things that pass.
-type tally map[string]int
-
-func (t tally) value(what, kind string, s style, from string) (value, error) {
-	n, ok := t[what]
-	if !ok {
-		return value{}, unknown("count of "+kind, what, slices.Collect(maps.Keys(t)))
-	}
-	if n >= 1_000_000 && !s.bare {
-		return numValue(float64(n), s.many(float64(n)), from), nil
-	}
-	return countValue(n, from), nil
+func explored(f *evidence.File, _ style) map[string]value {
+	return map[string]value{"wrong": countValue(f.Explore.Totals("", "").States[evidence.Wrong])}
 }
 
-// chosen reports whether something of that name is asked for, and notes the name.
-func chosen(asked, name string, there *[]string) bool {
-	*there = append(*there, name)
-	return asked == "" || asked == name
-}
-
-func explored(f *file, c *call, s style) (value, error) {
-	e, variant, program := f.evidence.Explore, c.opt("variant"), c.opt("program")
-	if subjects := e.Subjects(); variant != "" && !slices.Contains(subjects, variant) {
-		return value{}, unknown("variant in "+f.path, variant, subjects)
-	}
-	x := e.Totals(program, variant)
-	if program != "" && len(x.States) == 0 {
-		return value{}, unknown("program in "+f.path, program, distinct(e.Searches, func(s evidence.Search) string { return s.Program }))
-	}
-	return tally{
-		"searches": x.Searched(), "programs": x.Programs, "executions": x.Executions, "redundant": x.Redundant, "steps": x.Steps, "longest": x.Longest,
-		"complete": x.States[evidence.Complete], "bounded": x.States[evidence.Bounded], "cut": x.States[evidence.Cut],
-		"lacks": x.States[evidence.Lacks], "wrong": x.States[evidence.Wrong], "not-searched": x.States[evidence.NotSearched],
-	}.value(c.args[0], "searches", s, f.path)
-}
-
-func mutants(f *file, c *call, s style) (value, error) {
-	matrix, layer, variant := f.evidence.Mutants, c.opt("layer"), c.opt("variant")
-	if layer != "" && !slices.Contains(evidence.Layers, layer) {
-		return value{}, unknown("layer", layer, evidence.Layers)
-	}
-	x := matrix.Totals(layer, variant)
-	if x.Mutants == 0 {
-		return value{}, unknown("variant in "+f.path, variant, distinct(matrix.Mutants, func(m evidence.Mutant) string { return m.Variant() }))
-	}
-	small := 0
-	if variant == "" || variant == evidence.SmallMutants {
-		small = matrix.Totals("", evidence.SmallMutants).Mutants
-	}
-	return tally{
-		"all": x.Mutants, "faults": x.Mutants - small, "small": small,
-		"killed": x.Killed, "survived": len(x.Survivors), "claimed": x.Claimed, "only": x.Only,
-	}.value(c.args[0], "mutants", s, f.path)
-}
-
-func checked(f *file, c *call, s style) (value, error) {
-	variant := c.opt("variant")
-	t := tally{"violations": 0}
-	var subjects []string
-	for i := range f.evidence.Check.Subjects {
-		x := &f.evidence.Check.Subjects[i]
-		if !chosen(variant, x.Subject, &subjects) {
-			continue
+// mutants counts as faults those that are derived from a variant, whose name precedes their own.
+func mutants(f *evidence.File, _ style) map[string]value {
+	all, faults := f.Mutants.Totals(""), 0
+	for _, m := range f.Mutants.Mutants {
+		if strings.Contains(m.Name, "/") {
+			faults++
 		}
-		t["recordings"] += x.Recordings
-		t["operations"] += x.Operations
-		t["answers"] += x.Answers
-		t["overlapped"] += x.Overlapped
-		t["raced"] += x.Raced
+	}
+	return map[string]value{
+		"all": countValue(all.Mutants), "faults": countValue(faults), "small": countValue(all.Mutants - faults),
+		"survived": countValue(len(all.Survivors)),
+	}
+}
+
+func checked(f *evidence.File, _ style) map[string]value {
+	violations := 0
+	for _, x := range f.Check.Subjects {
 		if x.Violation != "" {
-			t["violations"]++
+			violations++
 		}
 	}
-	if variant != "" && !slices.Contains(subjects, variant) {
-		return value{}, unknown("variant in "+f.path, variant, subjects)
-	}
-	return t.value(c.args[0], "check", s, f.path)
+	return map[string]value{"violations": countValue(violations)}
 }
 
-func isolated(f *file, c *call, s style) (value, error) {
-	level := c.opt("level")
-	t := tally{"transactions": 0, "forbidden": 0}
-	var levels []string
-	for _, x := range f.evidence.Isolation.Subjects {
+func isolated(f *evidence.File, s style) map[string]value {
+	committed, forbidden := 0, 0
+	for _, x := range f.Isolation.Subjects {
 		for _, l := range x.Levels {
-			if !chosen(level, l.Name, &levels) || !l.Supported {
-				continue
-			}
-			t["transactions"] += l.Committed
+			committed += l.Committed
 			for _, a := range l.Anomalies {
 				if a.Forbidden {
-					t["forbidden"] += a.Runs
+					forbidden += a.Runs
 				}
 			}
 		}
 	}
-	if level != "" && !slices.Contains(levels, level) {
-		return value{}, unknown("level in "+f.path, level, levels)
+	transactions := countValue(committed)
+	if committed >= 1_000_000 {
+		transactions.text = s.many(float64(committed))
 	}
-	return t.value(c.args[0], "isolation", s, f.path)
+	return map[string]value{"transactions": transactions, "forbidden": countValue(forbidden)}
 }
 
-func selfTested(f *file, c *call, s style) (value, error) {
-	x := f.evidence.SelfTest
-	for name, share := range map[string]float64{
-		"threshold": x.Threshold, "slowdown": x.Slowdown, "alpha": x.Alpha, "dropped": x.DroppedShare,
-	} {
-		if c.args[0] == name {
-			return numValue(share, s.percent(share), f.path), nil
-		}
+func selfTested(f *evidence.File, s style) map[string]value {
+	x := f.SelfTest
+	return map[string]value{
+		"slowdown": numValue(x.Slowdown, s.percent(x.Slowdown)), "alpha": numValue(x.Alpha, s.percent(x.Alpha)),
+		"slowed-runs": countValue(x.SlowedRuns.All()), "slowed-runs-found": countValue(x.SlowedRuns.Fail),
+		"slowed": countValue(x.SlowedBench.All()), "slowed-lost": countValue(x.SlowedBench.Pass),
 	}
-	if c.args[0] == "blocks" {
-		return numValue(x.BlocksPerRun, s.number(x.BlocksPerRun), f.path), nil
-	}
-	t := tally{
-		"same-runs": x.SameRuns.All(), "same-fail": x.SameRuns.Fail, "same-pass": x.SameRuns.Pass, "same-inconclusive": x.SameRuns.Inconclusive,
-		"slowed-runs": x.SlowedRuns.All(), "slowed-runs-found": x.SlowedRuns.Fail, "slowed": x.SlowedBench.All(), "slowed-found": x.SlowedBench.Fail,
-		"slowed-lost": x.SlowedBench.Pass, "slowed-inconclusive": x.SlowedBench.Inconclusive,
-		"other": x.OtherBench.All(), "other-fail": x.OtherBench.Fail,
-		"periodic": x.Periodic.All(), "periodic-found": x.Periodic.Fail, "periodic-lost": x.Periodic.Pass,
-		"one-time": x.OneTime.All(), "one-time-pass": x.OneTime.Pass, "one-time-fail": x.OneTime.Fail,
-	}
-	return t.value(c.args[0], "self-test", s, f.path)
 }
 
 // violation finds the execution that shows what a mutant does wrong.

@@ -351,27 +351,13 @@ func (e *engine) pair(file *file, f filter, a, b string) (l compare.Line, err er
 	return found.Lines[0], nil
 }
 
-// rowClaims are the predicates about two variants in one row.
-var rowClaims = map[string]func(l compare.Line, margin float64) bool{
-	"faster":     func(l compare.Line, _ float64) bool { return !short(l) && l.Hi < 1 },
-	"slower":     func(l compare.Line, _ float64) bool { return !short(l) && l.Lo > 1 },
-	"same":       func(l compare.Line, _ float64) bool { return l.Verdict == compare.Same },
-	"not-slower": func(l compare.Line, m float64) bool { return !short(l) && l.Lo <= m },
-	"not-faster": func(l compare.Line, m float64) bool { return !short(l) && l.Hi >= 1/m },
-}
-
 func (e *engine) judgeRows(list []string, quoted []bool) (verdict, error) {
 	c, err := newCall(list, quoted)
 	if err != nil {
 		return verdict{}, err
 	}
-	claim, ok := rowClaims[c.verb]
-	if !ok {
-		there := []string{"VALUE < VALUE"}
-		for name := range rowClaims {
-			there = append(there, name)
-		}
-		return verdict{}, unknown("claim", c.verb, there)
+	if c.verb != "faster" {
+		return verdict{}, unknown("claim", c.verb, []string{"VALUE < VALUE", "faster"})
 	}
 	l, path, err := e.compare(c)
 	if err == nil {
@@ -385,5 +371,5 @@ func (e *engine) judgeRows(list []string, quoted []bool) (verdict, error) {
 	if short(l) {
 		found += ": " + l.Why
 	}
-	return verdict{holds: claim(l, 1+compare.DefaultOptions().Margin), found: found, from: []string{path}}, nil
+	return verdict{holds: !short(l) && l.Hi < 1, found: found, from: []string{path}}, nil
 }

@@ -13,8 +13,8 @@ import (
 
 // scorecardVerbs are those about the scorecard and the endurance runs.
 var scorecardVerbs = map[string]verb{
-	"score":   {"score alone|trace|sessions|store VARIANT [rival] [over=VARIANT] [in=scorecard]: over the baseline, the best other design, or a variant", (*engine).score},
-	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rival|rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
+	"score":   {"score alone|trace|sessions|store VARIANT [over=VARIANT] [in=scorecard]: over the baseline or a variant", (*engine).score},
+	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
 	"curve":   {"curve work=VALUE VARIANT [interval]: speed-up in the curve over work of the default run", (*engine).curve},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
@@ -58,17 +58,15 @@ func (e *engine) ofLine(c *call, step string, figures func(*ranking.Verdict, *ra
 }
 
 func (e *engine) score(c *call, s style) (value, error) {
-	rival, over := c.flag("rival"), c.opt("over")
+	over := c.opt("over")
 	return e.ofLine(c, "scorecard", func(card *ranking.Verdict, l *ranking.Line) map[string]value {
 		all := map[string]value{}
+		divisor := card.Line(cmp.Or(over, card.Baseline))
+		if divisor == nil {
+			return nil
+		}
 		for setting, own := range l.Columns {
-			var other *ranking.Figure // the fastest of the lines that the call selects
-			for _, x := range card.Lines {
-				selected := rival && x.Family != l.Family || !rival && x.Variant == cmp.Or(over, card.Baseline)
-				if f := x.Columns[setting]; selected && f != nil && (other == nil || f.Median > other.Median) {
-					other = f
-				}
-			}
+			other := divisor.Columns[setting]
 			if own == nil || other == nil {
 				continue
 			}
@@ -84,7 +82,7 @@ func (e *engine) score(c *call, s style) (value, error) {
 }
 
 func (e *engine) swept(c *call, s style) (value, error) {
-	rival, rate, threads := c.flag("rival"), c.flag("rate"), cmp.Or(c.opt("threads"), "2")
+	rate, threads := c.flag("rate"), cmp.Or(c.opt("threads"), "2")
 	if err := c.want("a workload with the parameter that varies", "a variant"); err != nil {
 		return value{}, err
 	}
@@ -95,9 +93,6 @@ func (e *engine) swept(c *call, s style) (value, error) {
 	for _, w := range ranking.Sweeps(f.run, ranking.Decide(f.run)) {
 		for _, p := range w.Points {
 			x := p.OverBaseline
-			if rival {
-				x = p.OverRival
-			}
 			named := w.Row.Workload+"/"+w.Key+"="+p.Value == c.args[0] && strconv.Itoa(w.Row.Threads) == threads
 			if named && p.Variant == c.args[1] && x != nil {
 				v := numValue(x.Median, s.number(x.Median), f.path)

@@ -195,10 +195,10 @@ func ssiTable(out *cells, f *file, _ *call, _ style) grid {
 // costsTable is what the operations cost, beside their aims: a row for each operation,
 // with as many groups of columns as there are numbers of threads.
 func costsTable(out *cells, f *file, c *call, s style) grid {
-	only, verdict := c.opt("variant"), c.opt("verdict")
+	only := c.opt("variant")
 	lines := costLines(f.run)
 	lines = slices.DeleteFunc(lines, func(l costs.Line) bool {
-		return only != "" && l.Variant != only || verdict != "" && string(l.Verdict) != verdict
+		return only != "" && l.Variant != only
 	})
 	threads := distinct(lines, func(l costs.Line) int { return l.Threads })
 	slices.Sort(threads)

@@ -32,8 +32,7 @@ const nbsp = "\u00a0"
 
 // A style is how numbers are written.
 type style struct {
-	digits int  // significant
-	bare   bool // without a unit
+	digits int // significant
 }
 
 func (s style) number(x float64) string {
@@ -68,25 +67,19 @@ func (s style) plain(x float64) string {
 }
 
 func (s style) with(x float64, unit string) string {
-	if s.bare || unit == "" {
+	if unit == "" {
 		return s.number(x)
 	}
 	return s.number(x) + nbsp + unit
 }
 
-// ns writes nanoseconds in the unit that suits them, or, bare, as they are.
+// ns writes nanoseconds in the unit that suits them.
 func (s style) ns(x float64) string {
-	if s.bare {
-		return s.number(x)
-	}
 	return s.with(format.Duration(x))
 }
 
 // many writes a count that need not be exact.
 func (s style) many(x float64) string {
-	if s.bare {
-		return s.number(x)
-	}
 	switch {
 	case x >= 999.5e6:
 		return s.with(x/1e9, "billion")
@@ -98,8 +91,6 @@ func (s style) many(x float64) string {
 
 func (s style) bytes(x float64) string {
 	switch {
-	case s.bare:
-		return s.plain(x)
 	case x < 1024:
 		return s.plain(x) + nbsp + "B"
 	case x < 1<<20:

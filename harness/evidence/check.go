@@ -69,14 +69,6 @@ type Conformance struct {
 	Warnings []string `json:"warnings,omitempty"` // the checks that found a weakness which the contract allows
 }
 
-// Rate returns the number of operations checked per second of checking time.
-func (c *Checked) Rate() float64 {
-	if c.JudgingSeconds <= 0 {
-		return 0
-	}
-	return float64(c.Operations) / c.JudgingSeconds
-}
-
 func (c *Check) check() error {
 	if len(c.Subjects) == 0 {
 		return errors.New("nothing was checked")

@@ -42,9 +42,6 @@ func TestMarkdown(t *testing.T) {
 	if got := lost.Markdown(); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
-	if n := lost.Switches(); n != 2 {
-		t.Errorf("%d switches", n)
-	}
 }
 
 func TestText(t *testing.T) {

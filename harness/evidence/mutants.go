@@ -58,16 +58,6 @@ func (m *Mutant) Survived() bool {
 	return !claimed
 }
 
-// Layer returns the result of the named layer.
-func (m *Mutant) Layer(name string) (Layer, bool) {
-	for _, l := range m.Layers {
-		if l.Name == name {
-			return l, true
-		}
-	}
-	return Layer{}, false
-}
-
 func (ms *Mutants) check() error {
 	if len(ms.Mutants) == 0 {
 		return errors.New("there are no mutants")

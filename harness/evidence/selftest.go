@@ -44,9 +44,6 @@ type Tally struct {
 // All returns the total number of verdicts.
 func (t Tally) All() int { return t.Pass + t.Fail + t.Inconclusive }
 
-// Share returns n as a fraction of all verdicts, or 0 if there are none.
-func (t Tally) Share(n int) float64 { return float64(n) / float64(max(t.All(), 1)) }
-
 // A Bench counts the verdicts of one benchmark over all runs.
 type Bench struct {
 	Name   string `json:"name"`

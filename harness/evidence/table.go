@@ -82,17 +82,6 @@ func arrow(c Call) string {
 // ThreadName returns the name of a thread: A, B, ...
 func ThreadName(thread int) string { return string(rune('A' + thread)) }
 
-// Switches returns the number of thread switches.
-func (x *Interleaving) Switches() (n int) {
-	rows := x.Rows()
-	for i := 1; i < len(rows); i++ {
-		if rows[i].Thread != rows[i-1].Thread {
-			n++
-		}
-	}
-	return n
-}
-
 // Markdown returns the interleaving as a Markdown table with a column for each thread, along with the
 // calls before and after the threads and an explanation of the violation.
 func (x *Interleaving) Markdown() string {

@@ -2,7 +2,6 @@ package evidence
 
 import (
 	"slices"
-	"strings"
 )
 
 // SearchTotals holds totals over several searches.
@@ -51,17 +50,6 @@ func (e *Explore) Subjects() (names []string) {
 	return names
 }
 
-// SmallMutants is the [Mutant.Variant] of the mutants that are not derived from a variant.
-const SmallMutants = "small"
-
-// Variant returns the variant from which m is derived, or [SmallMutants].
-func (m *Mutant) Variant() string {
-	if variant, _, ok := strings.Cut(m.Name, "/"); ok {
-		return variant
-	}
-	return SmallMutants
-}
-
 // KillTotals holds the totals of one test layer over several mutants.
 type KillTotals struct {
 	Mutants   int
@@ -71,15 +59,11 @@ type KillTotals struct {
 	Only            int // mutants that no other layer killed
 }
 
-// Totals sums the results of one test layer on the mutants of a variant. An empty variant name
-// selects all variants, and an empty layer name all layers. With all layers, each mutant still
-// counts only once, however many layers kill it or are required to.
-func (ms *Mutants) Totals(layer, variant string) (t KillTotals) {
+// Totals sums the results of one test layer, or of all layers for "". With all layers, each mutant still counts only
+// once, however many layers kill it or are required to.
+func (ms *Mutants) Totals(layer string) (t KillTotals) {
 	for i := range ms.Mutants {
 		m := &ms.Mutants[i]
-		if variant != "" && m.Variant() != variant {
-			continue
-		}
 		if t.Mutants++; m.Survived() {
 			t.Survivors = append(t.Survivors, m.Name)
 		}

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"math"
 
+	"xidlab/internal/format"
+
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
-
-	"xidlab/harness/summary"
 )
 
 // The bar layout has a row for each variant, a column for each category, and the panels below each other. All bars
@@ -127,7 +127,7 @@ func (pn plotter) bars(dc draw.Canvas, row vg.Length) {
 			}
 			text, end := c.figure.text(pt.y), pt.hi
 			if len(c.figure.rules) > 0 { // a ratio
-				text, end = summary.Factor(pt.y)+"×", max(pt.hi, 1)
+				text, end = format.Factor(pt.y)+"×", max(pt.hi, 1)
 			}
 			dc.FillText(style, vg.Point{X: toX(pt.x, end) + 4, Y: y + 2}, text)
 			pn.in.mark(vg.Point{X: toX(pt.x, pt.y), Y: y}, c, pn.panel, l, pt)

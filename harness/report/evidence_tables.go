@@ -137,7 +137,7 @@ var layerTitles = map[string]string{
 func mutantsTable(m *evidence.Mutants) *Table {
 	t := newTable("lrrr", "Layer", "Must kill", "Killed", "Killed by no other")
 	for _, name := range evidence.Layers {
-		x := m.Totals(name, "")
+		x := m.Totals(name)
 		t.add("", textCell(layerTitles[name]), wholeCell(x.Claimed), wholeCell(x.Killed), wholeCell(x.Only))
 	}
 	return t

@@ -5,6 +5,7 @@ import (
 
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
+	"xidlab/internal/rank"
 )
 
 // rival is the design that the others are compared with directly.
@@ -30,7 +31,7 @@ func (m *model) against() *Section {
 		s.say("This run shows no variant to be significantly faster than " + code(rival) + " on any workload.")
 	}
 	ahead := func(c summary.Comparison) bool {
-		return !c.Faster && c.Ratio.Lo > 1 && c.Ratio.Median > 1+summary.Margin
+		return !c.Faster && c.Ratio.Lo > 1 && c.Ratio.Median > 1+rank.Margin
 	}
 	if list := wins(run, all, ahead); len(list.Items) > 0 {
 		s.add(Paragraph{"Ahead, but with too few samples to exclude chance among so many comparisons:"}, list)
@@ -56,7 +57,7 @@ func wins(run *summary.Summary, all []summary.Comparison, selected func(summary.
 			if c.Variant != v || !selected(c) {
 				continue
 			}
-			text := code(c.Workload) + Text(" "+summary.Factor(c.Ratio.Median)+"×")
+			text := code(c.Workload) + Text(" "+format.Factor(c.Ratio.Median)+"×")
 			if c.Unreliable {
 				text += " (unreliable)"
 			}
@@ -83,9 +84,9 @@ func ratioTable(run *summary.Summary, all []summary.Comparison) *Table {
 		if c.Threads != all[0].Threads && c.Threads != all[len(all)-1].Threads {
 			continue
 		}
-		text := summary.Factor(c.Ratio.Median) + "×"
+		text := format.Factor(c.Ratio.Median) + "×"
 		if !c.Ratio.Short() {
-			text += format.Attached(" ", c.Ratio.Median, c.Ratio.Lo, c.Ratio.Hi, summary.Factor)
+			text += format.Attached(" ", c.Ratio.Median, c.Ratio.Lo, c.Ratio.Hi, format.Factor)
 		}
 		cell := flagged(text, c.Unreliable)
 		if c.Faster && !c.Unreliable {

@@ -194,7 +194,7 @@ func (m *model) mutants(s *Section) {
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	if all := f.Mutants.Totals("", ""); len(all.Survivors) == 0 {
+	if all := f.Mutants.Totals(""); len(all.Survivors) == 0 {
 		s.say(Text(fmt.Sprintf("**All %d mutants were killed** by every layer that must kill them.", all.Mutants)))
 	} else {
 		s.say(Text(fmt.Sprintf("**%d of %d mutants survived**: %s.", len(all.Survivors), all.Mutants, and(format.Codes(all.Survivors)))))

@@ -11,7 +11,7 @@ type Comparison struct {
 	Threads           int
 	Ratio             stats.Summary // the variant's throughput divided by the rival's, with its own 95 % interval
 	Unreliable        bool
-	// Faster is set if the variant leads by more than [Margin]. All such claims from one call of
+	// Faster is set if the variant leads by more than [rank.Margin]. All such claims from one call of
 	// [Summary.Against] hold jointly with 95 % confidence.
 	Faster bool
 }

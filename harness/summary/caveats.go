@@ -98,11 +98,3 @@ func (s *Summary) skipped() (sentences []string) {
 	slices.Sort(sentences)
 	return sentences
 }
-
-// Factor formats a speed-up in about four characters: "0.85", "12.3", "168".
-func Factor(x float64) string {
-	if x < 0.1 {
-		return format.Significant(x, 2)
-	}
-	return format.Fixed(x, 2)
-}

@@ -7,9 +7,6 @@ import (
 	"xidlab/internal/rank"
 )
 
-// Margin is the difference in throughput up to which two variants tie.
-const Margin = rank.Margin
-
 const clearGap = 0.25
 
 // confidence returns that of one comparison in a single case, and in a geometric
@@ -54,7 +51,7 @@ func (s *Summary) fasterOverall(p Panel, a, b int, confidence float64) bool {
 		n := min(len(x), len(y))
 		pooledA, pooledB = append(pooledA, x[:n]...), append(pooledB, y[:n]...)
 	}
-	return pooledA.Beats(pooledB, confidence) && slices.Min(rounds) > 1+Margin
+	return pooledA.Beats(pooledB, confidence) && slices.Min(rounds) > 1+rank.Margin
 }
 
 // markFastest marks the unbeaten variants, if any variant is beaten. With few samples

@@ -102,11 +102,11 @@ func (s *Summary) row(c Case, compact bool) []string {
 		case len(s.Variants) == 1:
 			text = throughput(cell) + interval(stats.Summarize(cell.rates), format.Scaled, compact)
 		case s.Variants[v] == s.Baseline && cell.Row == nil:
-			text = Factor(1)
+			text = format.Factor(1)
 		case s.Variants[v] == s.Baseline || cell.Speedup.N == 0:
 			text = throughput(cell)
 		default:
-			text = Factor(cell.Speedup.Median) + interval(cell.Speedup, Factor, compact)
+			text = format.Factor(cell.Speedup.Median) + interval(cell.Speedup, format.Factor, compact)
 		}
 		if compact {
 			text = strings.ReplaceAll(text, " ", "")

@@ -120,3 +120,11 @@ func Scaled(x float64) string {
 	}
 	return Digits(x) + prefixes[0]
 }
+
+// Factor formats a speed-up in about four characters: "0.85", "12.3", "168".
+func Factor(x float64) string {
+	if x < 0.1 {
+		return Significant(x, 2)
+	}
+	return Fixed(x, 2)
+}

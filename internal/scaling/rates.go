@@ -36,10 +36,10 @@ func WriteRates(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
 	for _, sentence := range p.Gaps(curves[0].Workload) {
 		fmt.Fprint(w, format.Paragraph("", 2, sentence))
 	}
-	limits(w, p, curves)
+	limits(w, curves)
 }
 
-func limits(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
+func limits(w io.Writer, curves []evidence.Curve) {
 	t := format.Columns(w)
 	fmt.Fprint(t, "\n  \tcores\ttransfers/op\twaiting\tlimiting cache line\n")
 	for _, c := range curves {

@@ -10,7 +10,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/harness/summary"
+	"xidlab/internal/format"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
 )
@@ -110,7 +110,7 @@ func TestNoisyContests(t *testing.T) {
 		r := contest(nil, noise, seed)
 		v := verdict.Decide(r)
 		rival := v.Line(v.Choice.Ranked[len(v.Choice.Ranked)-2])
-		ratio := summary.Factor(v.Leader.Speedup.Median) + "× the throughput of rwmutex"
+		ratio := format.Factor(v.Leader.Speedup.Median) + "× the throughput of rwmutex"
 		tabled := v.Leader.Speedup.Median / rival.Speedup.Median
 		paired := func(a, b string) stats.Summary { return stats.Summarize(ratios(r.Final, a, b)) }
 		if !strings.Contains(Headline(v), ratio) ||

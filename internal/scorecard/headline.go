@@ -8,7 +8,6 @@ import (
 
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/result"
-	"xidlab/harness/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/verdict"
 )
@@ -94,8 +93,8 @@ func gain(v *verdict.Verdict) string {
 	if v.WorkTies {
 		ties := v.Challenger.Tied && v.Line(v.Baseline).Tied
 		w := v.WithWork
-		interval, isRange := format.Interval(w.Median, w.Lo, w.Hi, summary.Factor)
-		figure := when(w.Unreliable, "?") + summary.Factor(w.Median) + when(isRange, "×, ") + interval
+		interval, isRange := format.Interval(w.Median, w.Lo, w.Hi, format.Factor)
+		figure := when(w.Unreliable, "?") + format.Factor(w.Median) + when(isRange, "×, ") + interval
 		return text + ", " + cmp.Or(when(ties, "and"), "but") + " no clear lead (" + figure + ")" + work
 	}
 	return text + when(v.WithWork != nil, ", and "+times(v.WithWork, true)+work)

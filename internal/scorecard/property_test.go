@@ -12,7 +12,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/harness/summary"
+	"xidlab/internal/format"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testsize"
 	"xidlab/internal/verdict"
@@ -111,7 +111,7 @@ func TestQuotedRatiosComeFromTheSamples(t *testing.T) {
 				if want := direct(r, f); !(math.Abs(f.Median/want-1) < 1e-9) {
 					t.Errorf("%s: %s over %s is %v, but the samples give %v", name, f.Of, f.Over, f.Median, want)
 				}
-				computed = append(computed, summary.Factor(f.Median))
+				computed = append(computed, format.Factor(f.Median))
 				seen[name]++
 			}
 		}

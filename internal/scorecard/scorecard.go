@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"xidlab/harness/result"
-	"xidlab/harness/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/verdict"
 )
@@ -94,13 +93,13 @@ func times(f *verdict.Figure, precise bool) string {
 	if f == nil {
 		return Missing
 	}
-	interval, _ := format.Interval(f.Median, f.Lo, f.Hi, summary.Factor)
+	interval, _ := format.Interval(f.Median, f.Lo, f.Hi, format.Factor)
 	if f.Short() {
 		interval = when(f.Median < 1, format.Plural(f.N, "sample"))
 	}
 	remarks := strings.Join(present(interval, when(f.Unreliable, "unreliable")), ", ")
 	needed := precise || f.Median < 1 || f.Vague()
-	return summary.Factor(f.Median) + "×" + when(needed && remarks != "", " ("+remarks+")")
+	return format.Factor(f.Median) + "×" + when(needed && remarks != "", " ("+remarks+")")
 }
 
 func duration(ns float64) string {

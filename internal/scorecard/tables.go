@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"xidlab/harness/result"
-	"xidlab/harness/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/verdict"
 )
@@ -55,8 +54,8 @@ func cell(f *verdict.Figure) string {
 	if f == nil {
 		return Missing
 	}
-	return when(f.Unreliable, "?") + summary.Factor(f.Median) +
-		when(!f.Short() && f.Of != f.Over, format.Attached("", f.Median, f.Lo, f.Hi, summary.Factor))
+	return when(f.Unreliable, "?") + format.Factor(f.Median) +
+		when(!f.Short() && f.Of != f.Over, format.Attached("", f.Median, f.Lo, f.Hi, format.Factor))
 }
 
 func isModel(v *verdict.Verdict, l *verdict.Line) bool {
