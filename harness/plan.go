@@ -67,6 +67,10 @@ func plan(cfg *Config) (groups []group) {
 		if headlineOnly {
 			modes = slices.DeleteFunc(slices.Clone(modes), func(m Mode) bool { return !cfg.covers(cfg.headline(), m) })
 		}
+		var facts result.RowFacts
+		if cfg.Facts != nil {
+			facts = cfg.Facts(load)
+		}
 		counts, precise := cfg.Threads, cfg.ResponseSamples > 0 && (cfg.Weight == nil || i == 0)
 		if n := fixedWorkers(load); n > 0 {
 			counts = []int{n}
@@ -83,9 +87,7 @@ func plan(cfg *Config) (groups []group) {
 						c := newCell(load, v.Name, v.New, threads, mode)
 						c.untimed, c.typical = headlineOnly || point, cfg.Into != nil
 						c.precise = precise && mode == cfg.headline() && threads == slices.Max(counts)
-						if cfg.Facts != nil {
-							c.row.Facts = cfg.Facts(load)
-						}
+						c.row.Facts = facts
 						g = append(g, c)
 					}
 				}

@@ -11,6 +11,8 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/scorecard"
+	"xidlab/internal/verdict"
 )
 
 var three = map[string]float64{"rwmutex": 90, "sharded": 50, "epoch": 20}
@@ -51,10 +53,10 @@ func TestRecommendation(t *testing.T) {
 }
 
 func TestEqualVariantsRarelyDiffer(t *testing.T) {
-	const reports = 150
+	const runs = 150
 	wrong := 0
 	pool := sample.Run() // its number of rows seeds the samples
-	for range reports {
+	for range runs {
 		first := len(pool.Rows)
 		for _, name := range []string{"autocommit", "txn", "read-mostly", "rollback", "retain", "mixed"} {
 			for threads := 1; threads <= 2; threads++ {
@@ -63,12 +65,12 @@ func TestEqualVariantsRarelyDiffer(t *testing.T) {
 		}
 		run := sample.Run()
 		run.Rows = pool.Rows[first:]
-		if r := of(t, run); !strings.HasPrefix(all(r), "No winner") {
+		if !strings.HasPrefix(scorecard.Headline(verdict.Decide(run)), "No winner") {
 			wrong++
 		}
 	}
-	if wrong > reports/10 {
-		t.Errorf("%d of %d reports find a difference between equal variants; 1 in 20 may", wrong, reports)
+	if wrong > runs/10 {
+		t.Errorf("%d of %d runs find a difference between equal variants; 1 in 20 may", wrong, runs)
 	}
 }
 

@@ -54,7 +54,7 @@ func (r *Run) Scalings() (list []Scaling) {
 		var threads, rates []float64
 		for _, row := range rows {
 			f := r.Figures(row)
-			s.Doubtful = s.Doubtful || f.Doubtful() || f.NeverTogether()
+			s.Doubtful = s.Doubtful || r.Unreliable(row)
 			s.Threads = append(s.Threads, row.Threads)
 			threads, rates = append(threads, float64(row.Threads)), append(rates, f.Rate.Median)
 			s.Speedup = append(s.Speedup, f.Rate.Median/rates[0])

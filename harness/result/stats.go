@@ -52,6 +52,13 @@ func (f Figures) Doubtful() bool { return 2*f.Contaminated >= f.NsPerOp.N }
 // instead of running at the same time.
 func (f Figures) NeverTogether() bool { return 2*f.Apart >= f.NsPerOp.N }
 
+// Unreliable reports whether the figures of a row are [Figures.Doubtful] or [Figures.NeverTogether]. It is far cheaper
+// than [Run.Figures].
+func (r *Run) Unreliable(row *Row) bool {
+	contaminated, apart := r.judge(row, row.Slices)
+	return 2*max(contaminated, apart) >= len(row.Slices)
+}
+
 func ratios(row, base []float64) []float64 {
 	pairs := make([]float64, min(len(row), len(base)))
 	for i := range pairs {

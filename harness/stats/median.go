@@ -57,12 +57,14 @@ func AtMost(k, n int, p float64) (chance float64) {
 	if k >= n {
 		return 1
 	}
-	term := float64(n) * math.Log2(1-p) // in logarithms, because the first terms can underflow
+	term, exponent := 1.0, float64(n)*math.Log2(1-p) // the power of two stays apart, because the terms can underflow
 	for i := 0; i <= k; i++ {
-		chance += math.Exp2(term)
-		term += math.Log2(float64(n-i) / float64(i+1) * p / (1 - p))
+		chance += term
+		if term *= float64(n-i) / float64(i+1) * (p / (1 - p)); term > 0x1p64 {
+			chance, term, exponent = chance/0x1p64, term/0x1p64, exponent+64
+		}
 	}
-	return min(chance, 1)
+	return min(chance*math.Exp2(exponent), 1)
 }
 
 // Need returns the number of values needed for an interval with the given confidence, which must be below 1.

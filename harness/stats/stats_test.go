@@ -200,3 +200,17 @@ func TestLag1(t *testing.T) {
 		t.Errorf("lag-1 of a drift %v and %v, of the pairs %v; want about .66 and 0", a, b, p)
 	}
 }
+
+func TestAtMost(t *testing.T) {
+	for _, c := range []struct {
+		k, n    int
+		p, want float64
+	}{
+		{-1, 5, 0.5, 0}, {5, 5, 0.5, 1}, {1, 10, 0.5, 11.0 / 1024}, {0, 1, 0.05, 0.95}, {1, 3, 0.1, 0.972},
+		{50_000, 100_001, 0.5, 0.5}, // its first terms underflow
+	} {
+		if got := AtMost(c.k, c.n, c.p); math.Abs(got-c.want) > 1e-12 {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

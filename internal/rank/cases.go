@@ -52,7 +52,7 @@ func New(r *result.Run) *Matrix {
 			i, m.cases = len(m.cases), append(m.cases, Case{Row: row, Entries: map[string]Entry{}})
 			m.Threads = append(m.Threads, row.Threads)
 		}
-		c, e := &m.cases[i], Entry{Row: row, Unreliable: unreliable(r, row)}
+		c, e := &m.cases[i], Entry{Row: row, Unreliable: r.Unreliable(row)}
 		if lacks := row.Lacks(rows...); len(lacks) > 0 {
 			c.Simplified = append(c.Simplified, evidence.Skip{Variant: row.Variant, Workload: row.FullName(), Lacks: strings.Join(lacks, ", ")})
 			continue
@@ -138,8 +138,3 @@ func Oversubscribed(r *result.Run, threads int) bool {
 
 // CPUs returns how many CPUs r used at a time, or 0 if that is unknown.
 func CPUs(r *result.Run) int { return cmp.Or(r.Facts.Procs, r.Env.CPUs()) }
-
-func unreliable(r *result.Run, row *result.Row) bool {
-	f := r.Figures(row)
-	return f.Doubtful() || f.NeverTogether()
-}
