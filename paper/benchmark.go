@@ -26,7 +26,7 @@ import (
 )
 
 // Some figures come from Go benchmarks instead of xbench. The file of such a step has the output of go test, after
-// a first line with originPrefix and an result.Origin in JSON.
+// a first line with originPrefix and a result.Origin in JSON.
 const (
 	benchmarkSuffix = "-benchmark.txt"
 	originPrefix    = "# "

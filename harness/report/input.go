@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -132,7 +131,7 @@ func hasCounters(r *result.Run) bool {
 // IsFolder reports whether path is a folder.
 func IsFolder(path string) bool {
 	info, err := os.Stat(path)
-	return err == nil && info.IsDir() && !errors.Is(err, fs.ErrNotExist)
+	return err == nil && info.IsDir()
 }
 
 // kind is equal for files that replace one another.

@@ -50,7 +50,7 @@ func references(r *result.Run) *Table {
 	for i := range r.Rows {
 		if row := &r.Rows[i]; row.Variant == result.Reference && len(row.Slices) > 0 {
 			f := r.Figures(row)
-			ns := flagged(digits(f.NsPerOp.Median)+" ± "+percent(f.NsPerOp.Spread()), f.Doubtful() || f.NeverTogether())
+			ns := flagged(digits(f.NsPerOp.Median)+" ± "+percent(f.NsPerOp.Spread()), r.Unreliable(row))
 			t.Rows = append(t.Rows, Row{Cells: append(plain(code(row.Workload), whole(row.Threads)), ns)})
 		}
 	}

@@ -67,7 +67,7 @@ func (m *model) listFiles(machine evidence.Env) *Table {
 func unreliableCases(r *result.Run) Text {
 	rows, n := r.Measured(), 0
 	for _, row := range rows {
-		if f := r.Figures(row); f.Doubtful() || f.NeverTogether() {
+		if r.Unreliable(row) {
 			n++
 		}
 	}

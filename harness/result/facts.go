@@ -59,8 +59,8 @@ type RunFacts struct {
 	Shown []string `json:"-"`
 }
 
-// Procs returns GOMAXPROCS during the measurements. A CPU quota or a choice of CPUs makes it less than that of [evidence.Env],
-// which is part of the machine's fingerprint.
+// Procs returns GOMAXPROCS during the measurements. A CPU quota or a choice of CPUs makes it less than that of
+// [evidence.Env], which is part of the machine's fingerprint.
 func (r *Run) Procs() int { return cmp.Or(r.Facts.Procs, r.Env.GOMAXPROCS) }
 
 // baseline returns the variant that the user has named as the baseline, if r has it, or else [Baseline].

@@ -21,9 +21,9 @@ type Figures struct {
 	// be unpaired.
 	Ratio stats.Summary
 
-	// Lag is the lag-1 autocorrelation of the logarithms of the times per op, and RatioLag that of the
+	// Correlation is the lag-1 autocorrelation of the logarithms of the times per op, and RatioCorrelation that of the
 	// ratios. Both are NaN if there are too few samples. See [stats.Lag1].
-	Lag, RatioLag float64
+	Correlation, RatioCorrelation float64
 
 	Contaminated int // number of samples affected by external load; see [Run.Disturbed]
 	Apart        int // number of samples whose workers may not have overlapped; see [Slice.Apart]
@@ -31,15 +31,15 @@ type Figures struct {
 
 // Figures returns the summary statistics of a row of r. The row must have at least one sample.
 func (r *Run) Figures(row *Row) Figures {
-	f := Figures{NsPerOp: stats.Summarize(row.nsPerOp()), Rate: stats.Summarize(row.rates()), RatioLag: math.NaN()}
-	f.Lag = stats.Lag1(stats.Logs(row.nsPerOp()))
+	f := Figures{NsPerOp: stats.Summarize(row.nsPerOp()), Rate: stats.Summarize(row.rates()), RatioCorrelation: math.NaN()}
+	f.Correlation = stats.Lag1(stats.Logs(row.nsPerOp()))
 	f.Contaminated, f.Apart = r.judge(row, row.Slices)
 	if ref := r.yardstick(row); ref != nil {
 		f.Multiple = f.NsPerOp.Median / stats.Summarize(ref.nsPerOp()).Median
 	}
 	if base := r.BaselineOf(row); base != nil {
 		pairs := ratios(row.nsPerOp(), base.nsPerOp())
-		f.Ratio, f.RatioLag = stats.Summarize(pairs), stats.Lag1(stats.Logs(pairs))
+		f.Ratio, f.RatioCorrelation = stats.Summarize(pairs), stats.Lag1(stats.Logs(pairs))
 	}
 	return f
 }

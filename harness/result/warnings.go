@@ -28,11 +28,11 @@ func Warnings(r *Run) (warnings []string) {
 			short = append(short, f.NsPerOp)
 			continue
 		}
-		if !math.IsNaN(f.Lag) {
-			lags, fewest = append(lags, f.Lag), min(fewest, f.NsPerOp.N)
+		if !math.IsNaN(f.Correlation) {
+			lags, fewest = append(lags, f.Correlation), min(fewest, f.NsPerOp.N)
 		}
-		if row.Variant != r.baseline() && !math.IsNaN(f.RatioLag) {
-			ratioLags = append(ratioLags, f.RatioLag)
+		if row.Variant != r.baseline() && !math.IsNaN(f.RatioCorrelation) {
+			ratioLags = append(ratioLags, f.RatioCorrelation)
 		}
 	}
 	if len(short) > 0 {

@@ -51,8 +51,8 @@ func covers(n, r int) float64 {
 	return max(1-2*AtMost(r-1, n, 0.5), 0)
 }
 
-// AtMost returns the chance of at most k successes in n independent trials. Each trial succeeds with the chance p, which
-// must lie strictly between 0 and 1.
+// AtMost returns the chance of at most k successes in n independent trials. Each trial succeeds with the chance p,
+// which must lie strictly between 0 and 1.
 func AtMost(k, n int, p float64) (chance float64) {
 	if k >= n {
 		return 1

@@ -17,8 +17,8 @@ const (
 	maxWidth = 120
 )
 
-// Text returns the matrix and its caveats for a terminal. Workloads that do not fit into MaxLines are counted instead of
-// listed.
+// Text returns the matrix and its caveats for a terminal. Workloads that do not fit into MaxLines are counted instead
+// of listed.
 func (s *Summary) Text() string {
 	text, limit := "\n", MaxLines
 	if len(s.skipped()) > 0 { // listing these must not displace results

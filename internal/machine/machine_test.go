@@ -16,9 +16,9 @@ import (
 // testProfile has two sockets of four cores.
 func testProfile() evidence.Profile {
 	return evidence.Profile{
-		Name: "test", Levels: []evidence.CoreGroup{{4, 40}, {8, 200}}, Hold: 1, Share: 20,
-		Spin: 100, Signal: 1000, Wake: 20_000, Switch: 2000, Yield: 100, Counter: 25,
-		Costs: evidence.Work{1, 1, 5, 1, 1, 1, 1}, Band: 2,
+		Name: "test", Levels: []evidence.CoreGroup{{Cores: 4, Transfer: 40}, {Cores: 8, Transfer: 200}},
+		Hold: 1, Share: 20, Spin: 100, Signal: 1000, Wake: 20_000, Switch: 2000, Yield: 100, Counter: 25,
+		Costs: evidence.Work{Op: 1, Call: 1, Atomic: 5, Line: 1, Alloc: 1, AllocLine: 1, Map: 1}, Band: 2,
 	}
 }
 

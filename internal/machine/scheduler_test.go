@@ -10,7 +10,7 @@ import (
 // throughput much. Pinned threads do, since each handoff goes through the kernel.
 func TestHandoffDoesNotCollapse(t *testing.T) {
 	p := testProfile()
-	p.Levels, p.Switch = []evidence.CoreGroup{{evidence.MaxCores, 40}}, 20_000
+	p.Levels, p.Switch = []evidence.CoreGroup{{Cores: evidence.MaxCores, Transfer: 40}}, 20_000
 	rate := func(cores int, pinned bool) float64 {
 		m, lock := New(p, cores, 1), Mutex{At: newPlace()}
 		m.Pinned = pinned

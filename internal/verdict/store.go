@@ -10,8 +10,8 @@ import (
 
 // readStoreStage computes the speed-ups in the single cases of the store stage, and their means.
 //
-// As in the ranking, a finalist has the figures of the final. Each figure is a quotient of two ratios to the baseline of
-// the final, so a baseline that was no finalist only divides all figures alike.
+// As in the ranking, a finalist has the figures of the final. Each figure is a quotient of two ratios to the baseline
+// of the final, so a baseline that was no finalist only divides all figures alike.
 func (d *decider) readStoreStage() {
 	m := rank.New(d.Run.StoreRun())
 	if m == nil || d.at != "" {

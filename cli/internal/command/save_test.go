@@ -55,7 +55,7 @@ func TestSaveCheck(t *testing.T) {
 		}
 		// The file and the table agree on any clock. A coarse one may not have advanced.
 		rate := "-"
-		if s.JudgingSeconds > 0 {
+		if s.Operations > 0 && s.JudgingSeconds > 0 {
 			rate = format.Compact(int(s.JudgingSeconds))
 		}
 		if !regexp.MustCompile(`(?m)^ *` + name + ` .* ` + regexp.QuoteMeta(rate) + ` *$`).MatchString(stdout) {
