@@ -55,8 +55,8 @@ func TestSaveCheck(t *testing.T) {
 		}
 		// The file and the table agree on any clock. A coarse one may not have advanced.
 		rate := "-"
-		if s.Operations > 0 && s.JudgingSeconds > 0 {
-			rate = format.Compact(int(s.JudgingSeconds))
+		if s.JudgingSeconds > 0 {
+			rate = format.Compact(int(float64(s.Operations) / s.JudgingSeconds))
 		}
 		if !regexp.MustCompile(`(?m)^ *` + name + ` .* ` + regexp.QuoteMeta(rate) + ` *$`).MatchString(stdout) {
 			t.Errorf("the saved rate of %s is %s, unlike that in\n%s", name, rate, stdout)
