@@ -13,7 +13,6 @@ require (
 	github.com/klauspost/compress v1.21.1
 	github.com/loov/hrtime v1.0.3
 	github.com/moby/sys/mountinfo v0.8.0
-	github.com/peterbourgon/ff/v3 v3.4.0
 	github.com/prometheus/procfs v0.23.0
 	github.com/ulikunitz/xz v0.5.18
 	github.com/yuin/goldmark/v2 v2.2.1

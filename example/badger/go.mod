@@ -28,7 +28,6 @@ require (
 	github.com/loov/hrtime v1.0.3 // indirect
 	github.com/moby/sys/mountinfo v0.8.0 // indirect
 	github.com/pbnjay/memory v0.0.0-20210728143218-7b4eea64cf58 // indirect
-	github.com/peterbourgon/ff/v3 v3.4.0 // indirect
 	github.com/prometheus/procfs v0.23.0 // indirect
 	github.com/ulikunitz/xz v0.5.18 // indirect
 	go.opentelemetry.io/auto/sdk v1.2.2 // indirect

@@ -9,8 +9,6 @@ import (
 	"xidlab/harness/check/internal/record"
 	"xidlab/harness/check/internal/stress"
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
-	"xidlab/internal/scorecard"
 )
 
 // evidence returns what was recorded and judged.
@@ -42,7 +40,7 @@ func (s *subject) checked() evidence.Checked {
 		Outlasted: r.Outlasted, Undecided: r.Undecided, RecordingSeconds: r.Recording.Seconds(),
 		JudgingSeconds: r.Judging.Seconds(), MemoryBytes: r.Memory, Left: r.Left, Idle: r.Idle(), Notes: r.Notes,
 		Lacks: s.lacks, Workers: s.scaled.Workers, Readers: s.scaled.Readers, ReaderAge: s.scaled.Age,
-		Ages: result.Ages(s.scaled.Ages),
+		Ages: evidence.Ages(s.scaled.Ages),
 	}
 	if s.scaled.Warning != "" {
 		c.Notes = append(c.Notes, name+": "+s.scaled.Warning)
@@ -70,11 +68,9 @@ func (s *subject) checked() evidence.Checked {
 
 // reach describes the sizes that every variant has reached.
 func reach(all []*subject) string {
-	var checks []result.Check
+	var checks []evidence.Checked
 	for _, s := range all {
-		r := s.scaled
-		checks = append(checks, result.Check{Workers: r.Workers, Readers: r.Readers, ReaderAge: r.Age,
-			Ages: result.Ages(r.Ages)})
+		checks = append(checks, s.checked())
 	}
-	return scorecard.Reach(checks)
+	return evidence.Reach(checks)
 }

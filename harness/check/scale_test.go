@@ -12,7 +12,7 @@ import (
 	"xidlab/example/starter"
 	"xidlab/harness/check/internal/scale"
 	"xidlab/harness/check/internal/stress"
-	"xidlab/harness/result"
+	"xidlab/harness/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
@@ -51,7 +51,7 @@ func TestVerdictHasTheLowestOfEachAge(t *testing.T) {
 	r, _ := cfg.run(t, exit.OK)
 	contains(t, r.Verdict,
 		"a reader 9 commits old, nor with a writer 5, an abort 20, a pin 30 and an unfinished commit 40 transactions old")
-	if got := r.Evidence.Subjects[0].Ages; got != result.Ages(ages[1]) {
+	if got := r.Evidence.Subjects[0].Ages; got != evidence.Ages(ages[1]) {
 		t.Errorf("the evidence has the ages %+v", got)
 	}
 }

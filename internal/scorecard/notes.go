@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/rank"
@@ -165,7 +166,11 @@ func CheckNotes(checks []result.Check) (notes []string) {
 	}
 	if n := len(operations); n > 0 {
 		who := cmp.Or(when(n < len(checks), fmt.Sprintf("on %d of %d variants", n, len(checks))), "per variant")
-		who += Reach(passed)
+		var sizes []evidence.Checked
+		for _, c := range passed {
+			sizes = append(sizes, evidence.Checked{Workers: c.Workers, Readers: c.Readers, ReaderAge: c.ReaderAge, Ages: c.Ages})
+		}
+		who += evidence.Reach(sizes)
 		notes = append(notes, fmt.Sprintf("No violation in at least %s operations %s; xbench explore checks more.",
 			format.Compact(slices.Min(operations)), who))
 	}

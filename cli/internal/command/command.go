@@ -5,7 +5,6 @@ package command
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -15,8 +14,6 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
-
-	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
@@ -31,7 +28,6 @@ import (
 	"xidlab/cli/internal/command/reportcmd"
 	"xidlab/cli/internal/command/runcmd"
 	"xidlab/internal/exit"
-	"xidlab/internal/format"
 	"xidlab/variants"
 )
 
@@ -107,7 +103,7 @@ func Execute(ctx context.Context, inv *base.Invocation) int {
 	if len(args) > 0 && (args[0] == "--version" || args[0] == "-version") {
 		args = append([]string{"version"}, args[1:]...)
 	}
-	root := &ffcli.Command{
+	root := &flagset.Command{
 		Name:       "xbench",
 		ShortUsage: "xbench <command> [flags]",
 		ShortHelp:  "Measure and compare MVCC snapshot managers.",
@@ -130,45 +126,21 @@ EXIT CODES
   130  interrupted
 
 The help of each command says what its codes mean.`,
-		FlagSet: flagset.New("xbench", &inv.Help),
+		FlagSet: flagset.New("xbench"),
 	}
-	root.Subcommands = []*ffcli.Command{
+	root.Subcommands = []*flagset.Command{
 		listcmd.Command(inv), listcmd.EnvCommand(inv), runcmd.Command(inv), predictcmd.Command(inv),
 		gatecmd.Command(inv), explorecmd.Command(inv), explorecmd.MutantsCommand(inv), checkcmd.Command(inv),
 		importcmd.Command(inv), plotcmd.Command(inv), reportcmd.Command(inv), comparecmd.Command(inv),
 		listcmd.VersionCommand(inv),
 	}
 	root.Subcommands = append(root.Subcommands, helpCommand(inv, root))
-	for _, c := range root.Subcommands {
-		if c.UsageFunc == nil {
-			c.UsageFunc = flagset.Usage("")
-		}
-	}
-	root.Exec = func(_ context.Context, args []string) error {
-		var names []string
-		for _, c := range root.Subcommands {
-			names = append(names, c.Name)
-		}
-		if len(args) == 0 {
-			return exit.UsageError(fmt.Errorf("no command: try run, or one of %s", strings.Join(names, ", ")))
-		}
-		return exit.UsageError(format.CheckName("command", args[0], names))
-	}
 	at := "xbench"
 	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		at += " " + args[0]
 	}
-	err := root.Parse(args)
-	switch {
-	case errors.Is(err, flag.ErrHelp):
-	case err != nil:
-		err = flagset.Explain(root, args, err)
-	default:
-		err = root.Run(ctx)
-	}
-	if errors.Is(err, flag.ErrHelp) { // perhaps after a file
-		_, err = inv.Help.WriteTo(inv.Out)
-	}
+	help, err := root.Run(ctx, args)
+	fmt.Fprint(inv.Out, help)
 	if err == nil {
 		inv.WriteVerdict()
 	}
@@ -188,23 +160,18 @@ The help of each command says what its codes mean.`,
 	return exit.Code(err)
 }
 
-func helpCommand(inv *base.Invocation, root *ffcli.Command) *ffcli.Command {
-	return &ffcli.Command{
+func helpCommand(inv *base.Invocation, root *flagset.Command) *flagset.Command {
+	return &flagset.Command{
 		Name: "help", ShortUsage: "xbench help [command]", ShortHelp: "Show help for a command.",
-		FlagSet: flagset.New("help", &inv.Help),
+		FlagSet: flagset.New("help"),
 		Exec: func(_ context.Context, args []string) error {
+			c, err := root, error(nil)
 			if len(args) > 0 {
-				var names []string
-				for _, c := range root.Subcommands {
-					names = append(names, c.Name)
-					if c.Name == args[0] {
-						_, err := io.WriteString(inv.Out, c.UsageFunc(c))
-						return err
-					}
-				}
-				return exit.UsageError(format.CheckName("command", args[0], names))
+				c, err = root.Find(args[0])
 			}
-			_, err := io.WriteString(inv.Out, ffcli.DefaultUsageFunc(root))
+			if err == nil {
+				_, err = io.WriteString(inv.Out, c.Help())
+			}
 			return err
 		},
 	}

@@ -6,11 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
 	"xidlab/cli/internal/command/explorecmd"
+	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/gatecmd"
 	"xidlab/cli/internal/command/plotcmd"
 	"xidlab/cli/internal/command/predictcmd"
@@ -21,7 +20,7 @@ import (
 // Every flag whose help shows a list must add up.
 func TestRepeatedListsAddUp(t *testing.T) {
 	lists := 0
-	for _, define := range []func(*base.Invocation) *ffcli.Command{runcmd.Command, predictcmd.Command, gatecmd.Command,
+	for _, define := range []func(*base.Invocation) *flagset.Command{runcmd.Command, predictcmd.Command, gatecmd.Command,
 		explorecmd.Command, explorecmd.MutantsCommand, checkcmd.Command, plotcmd.Command} {
 		c := define(testInvocation(io.Discard, io.Discard).Invocation)
 		c.FlagSet.VisitAll(func(f *flag.Flag) {

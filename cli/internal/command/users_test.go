@@ -56,7 +56,7 @@ func finds(e evidence.Checked, o check.Outcome) func(context.Context, check.Conf
 
 func TestScaleCheckInVerdicts(t *testing.T) {
 	inv := withEngines(t)
-	e := evidence.Checked{Operations: 1, Readers: 7, ReaderAge: 3, Ages: result.Ages{Writer: 5, Pin: 30}}
+	e := evidence.Checked{Operations: 1, Readers: 7, ReaderAge: 3, Ages: evidence.Ages{Writer: 5, Pin: 30}}
 	inv.Variants, inv.Check = variants.All[:2], finds(e, check.Outcome{Warnings: []string{"WARNING: no room"}})
 	const quick, run = "check -clock counter -quick ", oneSample + "-plots=false -check -workload "
 	for flags, want := range map[string]string{"": "256 workers for 7.5s", "-threads 9,2": "9 workers", "-workload txn": "table 0 workers"} {

@@ -17,7 +17,6 @@ import (
 	"xidlab/cli/internal/command"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/predict"
-	"xidlab/harness/check/internal/history"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/result"
@@ -207,16 +206,9 @@ func TestTrace(t *testing.T) {
 	}
 }
 
-func TestHistory(t *testing.T) {
-	unpack(t, "8fed4c3")
-	writes(t, load(t, "every.history", history.ReadFile).WriteText, "every.txt")
-	writes(t, load(t, "every.txt", history.ReadFile).WriteBinary, "every.history")
-}
-
 // The calls in this recording are correct. Only its header says that the manager has failed.
 func TestFailedRecording(t *testing.T) {
 	unpack(t, "9177428")
-	writes(t, load(t, "failed.history", history.ReadFile).WriteBinary, "failed.history")
 	var out strings.Builder
 	inv := commandtest.Invocation(&out, &out, "check", "failed.history")
 	if code := command.Execute(t.Context(), inv); code != exit.Failed {

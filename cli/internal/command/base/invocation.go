@@ -3,7 +3,6 @@
 package base
 
 import (
-	"bytes"
 	"io"
 
 	"xidlab/harness/evidence"
@@ -20,7 +19,6 @@ type Invocation struct {
 	Stock     bool               // this program is xbench itself, so it can be built again
 	Args      []string           // without the program name
 	Out, Log  io.Writer          // results go to Out, everything else to Log
-	Help      bytes.Buffer       // what package flag would print
 
 	GateReported bool   // see gatecmd.WithdrawReports
 	Verdict      string // the last line of the output, which follows that of an error; or ""

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
@@ -38,8 +36,8 @@ type checkFlags struct {
 	recordings, save, out   string
 }
 
-func Command(inv *base.Invocation) *ffcli.Command {
-	fs := flagset.New("check", &inv.Help)
+func Command(inv *base.Invocation) *flagset.Command {
+	fs := flagset.New("check")
 	f := &checkFlags{set: fs}
 	f.with.Define(fs)
 	fs.BoolVar(&f.quick, "quick", false, "shorten the check to "+QuickDuration.String())
@@ -60,7 +58,7 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs.StringVar(&f.recordings, "recordings", "", "save every recorded history in `DIR`")
 	base.SaveFlag(fs, &f.save)
 	fs.StringVar(&f.out, "o", "violations", "write violations to `DIR`")
-	return &ffcli.Command{
+	return &flagset.Command{
 		Name: "check", ShortUsage: "xbench check [flags] [FILE...]", ShortHelp: "Record real threads' calls; check them for linearizability or isolation anomalies.",
 		LongHelp: `Runs the benchmark and stress workloads on each variant: pinned, unpinned and
 oversubscribed, with the Go GC idle and busy. Every call is recorded and checked
@@ -96,11 +94,12 @@ EXIT CODES
        did not occur; or a problem with this machine, such as an unwritable folder
   130  interrupted; the results cover the histories checked so far`,
 		FlagSet: fs,
-		UsageFunc: flagset.Usage("variant with quick save",
-			flagset.Group{Title: "WHAT TO CHECK", Flags: "workload trace isolation level mutant list"},
-			flagset.Group{Title: "TIME AND MACHINE", Flags: "duration threads cpus pinned gc clock seed"},
-			flagset.Group{Title: "FILES", Flags: "o recordings"},
-		),
+		Main:    "variant with quick save",
+		Groups: []flagset.Group{
+			{Title: "WHAT TO CHECK", Flags: "workload trace isolation level mutant list"},
+			{Title: "TIME AND MACHINE", Flags: "duration threads cpus pinned gc clock seed"},
+			{Title: "FILES", Flags: "o recordings"},
+		},
 		Exec: func(ctx context.Context, args []string) error {
 			files, err := flagset.Interleaved(fs, args)
 			if err != nil {

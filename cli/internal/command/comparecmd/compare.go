@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
@@ -24,8 +22,8 @@ import (
 	"xidlab/internal/textfile"
 )
 
-func Command(inv *base.Invocation) *ffcli.Command {
-	fs := flagset.New("compare", &inv.Help)
+func Command(inv *base.Invocation) *flagset.Command {
+	fs := flagset.New("compare")
 	o := compare.DefaultOptions()
 	in := fs.String("in", "", "compare variants of the run in `FILE` (default: the newest under "+base.ResultsDir+")")
 	rows := fs.String("row", "", "only benchmark cases that match `REGEXP`, such as\n\tTxnSnapshot.*threads=2/pinned=true")
@@ -33,7 +31,7 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs.BoolVar(&o.Across, "across", false, "allow runs from different machines, and compare their ratios\n\tto "+result.Baseline)
 	fs.BoolVar(&o.Disturbed, "disturbed", false, "include samples affected by external load; these do not measure\n\tcontention reliably")
 	asJSON := fs.Bool("json", false, "write JSON to the standard output instead of a table")
-	c := &ffcli.Command{
+	c := &flagset.Command{
 		Name: "compare", ShortUsage: "xbench compare [flags] A B", ShortHelp: "Test whether B is slower than A: two variants in one run, or two runs.",
 		LongHelp: `A and B are two variants or two result files. Variants are compared by paired samples
 of one run. Files are unpaired, so a difference counts only if it exceeds the

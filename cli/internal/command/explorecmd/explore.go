@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/internal/exit"
@@ -35,9 +33,9 @@ type exploreFlags struct {
 
 const exploreBudget = 3 * time.Minute
 
-func Command(inv *base.Invocation) *ffcli.Command {
+func Command(inv *base.Invocation) *flagset.Command {
 	f := &exploreFlags{}
-	fs := flagset.New("explore", &inv.Help)
+	fs := flagset.New("explore")
 	f.with.Define(fs)
 	flagset.List(fs, &f.variant, "variant", "only these variants, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.mutant, "mutant", "", "check the mutant `NAME` (see xbench mutants -list)")
@@ -56,7 +54,7 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs.StringVar(&f.replay, "replay", "", "replay the violation saved in `FILE`")
 	fs.StringVar(&f.out, "o", "violations", "write violations to `DIR`")
 	base.SaveFlag(fs, &f.save)
-	return &ffcli.Command{
+	return &flagset.Command{
 		Name: "explore", ShortUsage: "xbench explore [flags]", ShortHelp: "Model check the variants on small programs.",
 		LongHelp: `A stateless model checker runs small programs on each variant, and checks their
 interleavings against the sequential specification until the budget is spent.
@@ -85,11 +83,12 @@ EXIT CODES
   4    the go command is missing, or a file could not be written
   130  interrupted; the results cover the searches so far`,
 		FlagSet: fs,
-		UsageFunc: flagset.Usage("variant with budget replay save",
-			flagset.Group{Title: "WHAT TO CHECK", Flags: "program list asked progress starvation mutant mistakes"},
-			flagset.Group{Title: "SEARCH", Flags: "strategy bound seed processes"},
-			flagset.Group{Title: "FILES", Flags: "o"},
-		),
+		Main:    "variant with budget replay save",
+		Groups: []flagset.Group{
+			{Title: "WHAT TO CHECK", Flags: "program list asked progress starvation mutant mistakes"},
+			{Title: "SEARCH", Flags: "strategy bound seed processes"},
+			{Title: "FILES", Flags: "o"},
+		},
 		Exec: flagset.NoArguments(func(ctx context.Context) error {
 			if err := base.CheckSave(fs, "list", "replay", "starvation"); err != nil {
 				return err
@@ -128,16 +127,16 @@ type mutantsFlags struct {
 	save       string
 }
 
-func MutantsCommand(inv *base.Invocation) *ffcli.Command {
+func MutantsCommand(inv *base.Invocation) *flagset.Command {
 	f := &mutantsFlags{}
-	fs := flagset.New("mutants", &inv.Help)
+	fs := flagset.New("mutants")
 	flagset.List(fs, &f.mutant, "mutant", "only mutants whose names contain one of `TEXT,...`")
 	fs.BoolVar(&f.list, "list", false, "list the mutants and exit")
 	fs.BoolVar(&f.full, "full", false, "run every test layer on every mutant, not only the layers required to kill it")
 	fs.DurationVar(&f.budget, "budget", 20*time.Minute, "approximate total time limit")
 	fs.IntVar(&f.processes, "processes", inv.Limits().Threads(runtime.NumCPU()), "run in `N` processes")
 	base.SaveFlag(fs, &f.save)
-	return &ffcli.Command{
+	return &flagset.Command{
 		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Inject bugs into the variants and show which tests detect them.",
 		LongHelp: `Each mutant is a manager with one deliberate bug, and names the test layers that
 must kill it. xbench first compiles itself with the mutants, so it needs the go command.

@@ -9,8 +9,6 @@ import (
 	"io"
 	"strings"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 )
@@ -61,31 +59,16 @@ func IsSet(fs *flag.FlagSet, name string) (set bool) {
 	return set
 }
 
-// New returns a flag set that reports to us, and writes to help what it
-// would say itself.
-func New(name string, help io.Writer) *flag.FlagSet {
+// New returns a flag set that prints nothing.
+func New(name string) *flag.FlagSet {
 	fs := flag.NewFlagSet(name, flag.ContinueOnError)
-	fs.SetOutput(help)
+	fs.SetOutput(io.Discard)
 	return fs
-}
-
-// Explain adds a suggestion to package flag's complaint about an unknown flag.
-func Explain(root *ffcli.Command, args []string, err error) error {
-	command := root
-	for _, c := range root.Subcommands {
-		if len(args) > 0 && c.Name == args[0] {
-			command = c
-		}
-	}
-	complaint := strings.TrimPrefix(err.Error(), "error parsing commandline arguments: ")
-	if command == root && strings.HasPrefix(complaint, undefined) {
-		return exit.UsageError(fmt.Errorf("%s: flags come after the command, as in xbench run -quick", args[0]))
-	}
-	return explain(command.FlagSet, complaint)
 }
 
 const undefined = "flag provided but not defined: -"
 
+// explain adds a suggestion to the complaint of package flag.
 func explain(fs *flag.FlagSet, complaint string) error {
 	if name, ok := strings.CutPrefix(complaint, undefined); ok {
 		var known []string

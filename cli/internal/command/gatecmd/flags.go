@@ -123,13 +123,15 @@ func (f *gateFlags) addTestFlags(text string) error {
 	return nil
 }
 
-// gateUsage orders the flags in the help. Most users need only the main ones.
-var gateUsage = flagset.Usage("base pkg bench budget threshold allow-new accept setup json junit",
-	flagset.Group{Title: "MORE ON YOUR BENCHMARKS",
+// Most users need only the main flags, so the help has those first.
+const mainFlags = "base pkg bench budget threshold allow-new accept setup json junit"
+
+var flagGroups = []flagset.Group{
+	{Title: "MORE ON YOUR BENCHMARKS",
 		Flags: "skip allow-removed tags test-flags cpu timeout better alloc-tolerance"},
-	flagset.Group{Title: "THE WORKLOADS OF XBENCH, WITHOUT -pkg", Flags: "variant workload with quick"},
-	flagset.Group{Title: "MORE OUTPUT", Flags: "summary annotate samples profiles"},
-	flagset.Group{Title: "MEASUREMENT",
+	{Title: "THE WORKLOADS OF XBENCH, WITHOUT -pkg", Flags: "variant workload with quick"},
+	{Title: "MORE OUTPUT", Flags: "summary annotate samples profiles"},
+	{Title: "MEASUREMENT",
 		Flags: "disturbed pinned measure-identical long slice layouts blocks alpha seed fresh"},
-	flagset.Group{Title: "SELF-TEST", Flags: "self-test runs slowed cost-runs slowdown o save"},
-)
+	{Title: "SELF-TEST", Flags: "self-test runs slowed cost-runs slowdown o save"},
+}

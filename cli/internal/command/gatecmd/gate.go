@@ -15,8 +15,6 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/gate"
@@ -37,11 +35,11 @@ const (
 	gatePackage = "./harness/gate/workloads" // the workloads of xbench as benchmarks
 )
 
-func Command(inv *base.Invocation) *ffcli.Command {
+func Command(inv *base.Invocation) *flagset.Command {
 	f := &gateFlags{}
-	fs := flagset.New("gate", &inv.Help)
+	fs := flagset.New("gate")
 	f.define(fs)
-	return &ffcli.Command{
+	return &flagset.Command{
 		Name: "gate", ShortUsage: "xbench gate -base REF [flags]", ShortHelp: "Decide whether the working tree is slower than a commit.",
 		LongHelp: `Builds both sides and runs them alternately, in fresh processes, until each
 benchmark passes or fails or the budget is spent. docs/gate.md has the method.
@@ -63,7 +61,7 @@ EXIT CODES
   4    git or Go is missing, or a checkout, a write or the requested CPU pinning failed
   130  interrupted; the same command resumes
 `,
-		FlagSet: fs, UsageFunc: gateUsage,
+		FlagSet: fs, Main: mainFlags, Groups: flagGroups,
 		Exec: flagset.NoArguments(func(ctx context.Context) error {
 			o, notes, err := f.options(ctx, inv, fs)
 			if err != nil {

@@ -25,7 +25,7 @@ import (
 // parseGate parses the flags of xbench gate.
 func parseGate(t *testing.T, inv *base.Invocation, args string) (*gateFlags, *gate.Options, []string, error) {
 	t.Helper()
-	f, fs := &gateFlags{}, flagset.New("gate", nil)
+	f, fs := &gateFlags{}, flagset.New("gate")
 	f.define(fs)
 	if err := fs.Parse(strings.Fields(args)); err != nil {
 		t.Fatal(err)

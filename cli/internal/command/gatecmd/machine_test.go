@@ -29,7 +29,7 @@ func TestHybridProcessorAndQuota(t *testing.T) {
 		{"-pinned=false", "unpinned benchmarks may mix", 0, nil},
 	} {
 		inv.Limits = func() limits.Limits { return limits.Limits{CPUs: c.quota} }
-		f, fs := new(gateFlags), flagset.New("gate", io.Discard)
+		f, fs := new(gateFlags), flagset.New("gate")
 		f.define(fs)
 		if err := fs.Parse(strings.Fields("-base main -pkg . " + c.args)); err != nil {
 			t.Fatal(err)

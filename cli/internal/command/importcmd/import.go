@@ -11,8 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
@@ -26,14 +24,14 @@ import (
 // formatPgCSVLog may come before the files. It has no effect, since formats are recognised.
 const formatPgCSVLog = "pg-csvlog"
 
-func Command(inv *base.Invocation) *ffcli.Command {
-	fs := flagset.New("import", &inv.Help)
+func Command(inv *base.Invocation) *flagset.Command {
+	fs := flagset.New("import")
 	output := fs.String("o", "", "write the trace to `FILE`")
 	dump := fs.Bool("dump", false, "print the trace as text, one operation per line")
 	prefix := fs.String("prefix", "", "the log_line_prefix of stderr logs, as `TEXT` (default: recognise the usual ones)")
 	maxRecord := fs.Int("max-record", pglog.DefaultMaxRecord>>20, "refuse a log message above this many `MiB`")
 	order := fs.String("order", "", "the `DIRECTION` of a log service's export, oldest-first or newest-first\n\t(default: decide by its times and line numbers)")
-	c := &ffcli.Command{
+	c := &flagset.Command{
 		Name: "import", ShortUsage: "xbench import FILE... -o T.trace", ShortHelp: "Convert a PostgreSQL log to a workload trace.",
 		LongHelp: `Reads stderr logs, csvlog and jsonlog, plain or compressed with gzip, bzip2, zstd
 or xz, also as syslog, Docker, Heroku, Cloud SQL, CloudNativePG and CloudWatch

@@ -10,8 +10,6 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
@@ -21,11 +19,11 @@ import (
 	"xidlab/internal/exit"
 )
 
-func Command(inv *base.Invocation) *ffcli.Command {
+func Command(inv *base.Invocation) *flagset.Command {
 	var n base.Needs
-	fs := flagset.New("list", &inv.Help)
+	fs := flagset.New("list")
 	n.With.Define(fs)
-	return &ffcli.Command{
+	return &flagset.Command{
 		Name: "list", ShortUsage: "xbench list [-with PACKAGE]",
 		ShortHelp: "List variants and workloads, and their parameters.",
 		LongHelp:  "EXAMPLES\n  xbench list",
@@ -48,11 +46,11 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	}
 }
 
-func EnvCommand(inv *base.Invocation) *ffcli.Command {
-	fs := flagset.New("env", &inv.Help)
+func EnvCommand(inv *base.Invocation) *flagset.Command {
+	fs := flagset.New("env")
 	check := fs.Bool("check", false, "report problems for benchmarking, unknown settings and remedies")
 	asJSON := fs.Bool("json", false, "with -check: write JSON")
-	return &ffcli.Command{
+	return &flagset.Command{
 		Name: "env", ShortUsage: "xbench env [-check [-json]]", ShortHelp: "Describe this machine and check it for benchmarking.",
 		LongHelp: `EXAMPLES
   xbench env           hardware, settings and pinning support
@@ -100,11 +98,11 @@ func checkFitness(inv *base.Invocation, m fitness.Machine, asJSON bool) error {
 	return nil
 }
 
-func VersionCommand(inv *base.Invocation) *ffcli.Command {
-	return &ffcli.Command{
+func VersionCommand(inv *base.Invocation) *flagset.Command {
+	return &flagset.Command{
 		Name: "version", ShortUsage: "xbench version", ShortHelp: "Show the version of xbench and of its file formats.",
 		LongHelp: "EXAMPLES\n  xbench version",
-		FlagSet:  flagset.New("version", &inv.Help),
+		FlagSet:  flagset.New("version"),
 		Exec: flagset.NoArguments(func(context.Context) error {
 			_, err := fmt.Fprintf(inv.Out, "xbench %s, %s, result schema %d, release %s\n",
 				build.Version(), runtime.Version(), result.Schema, build.Release)

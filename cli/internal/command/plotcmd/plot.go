@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
@@ -30,9 +28,9 @@ type plotFlags struct{ out, kinds, variant, mode, baseline string }
 
 func (f *plotFlags) selects() bool { return f.variant != "" || f.mode != "" }
 
-func Command(inv *base.Invocation) *ffcli.Command {
+func Command(inv *base.Invocation) *flagset.Command {
 	var f plotFlags
-	fs := flagset.New("plot", &inv.Help)
+	fs := flagset.New("plot")
 	fs.StringVar(&f.out, "o", "", "write the plots into the folder `DIR`, one plot into a .pdf, .svg or .png\n"+
 		"\tfile, or a table of all cases into a .csv file (default: beside the results)")
 	flagset.List(fs, &f.kinds, "kind", "draw only these, separated by commas: `NAMES` of kinds, or of plots such as\n"+
@@ -40,7 +38,7 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	flagset.List(fs, &f.variant, "variant", "only these variants of the run, `NAME,...`")
 	base.DefineBaseline(fs, &f.baseline, "that of the run")
 	fs.StringVar(&f.mode, "mode", "", "only one `MODE` of the run, such as headline, unpinned or pinned/gc=off")
-	c := &ffcli.Command{
+	c := &flagset.Command{
 		Name: "plot", ShortUsage: "xbench plot [flags] [RESULT...]",
 		ShortHelp: "Draw the plots and print the tables of stored results.",
 		LongHelp: `RESULT is a .json or .bench file that xbench run wrote, and may be compressed;

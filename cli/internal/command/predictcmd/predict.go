@@ -14,8 +14,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/predict"
@@ -55,8 +53,8 @@ const (
 	predictProcesses = 2
 )
 
-func Command(inv *base.Invocation) *ffcli.Command {
-	fs := flagset.New("predict", &inv.Help)
+func Command(inv *base.Invocation) *flagset.Command {
+	fs := flagset.New("predict")
 	f := &predictFlags{set: fs}
 	f.With.Define(fs)
 	flagset.List(fs, &f.Variant, "variant", "only these variants, `NAME,...` (see xbench list)")
@@ -76,7 +74,7 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	fs.BoolVar(&f.json, "json", false, "print the result as JSON instead of text")
 	fs.StringVar(&f.save, "save", base.ResultsDir, "write the result, for xbench report, into this machine's folder under\n\t`DIR`; -save= writes nothing")
 	fs.BoolVar(&f.plots, "plots", true, "write the plots beside the result")
-	return &ffcli.Command{
+	return &flagset.Command{
 		Name: "predict", ShortUsage: "xbench predict [flags] [-validate [RESULT]]", ShortHelp: "Predict throughput on a simulated machine with many cores.",
 		LongHelp: `Runs the variants' unchanged code on a simulated cache-coherent machine, and names the
 field whose cache line limits each. The figures are predictions: compare and gate refuse
@@ -101,11 +99,12 @@ EXIT CODES
   4    the go command is missing, or a file could not be written
   130  interrupted; nothing was saved`,
 		FlagSet: fs,
-		UsageFunc: flagset.Usage("machine variant with workload quick",
-			flagset.Group{Title: "SIMULATION", Flags: "cores trace length seeds seed processes"},
-			flagset.Group{Title: "VALIDATION", Flags: "validate fit"},
-			flagset.Group{Title: "FILES", Flags: "save plots json"},
-		),
+		Main:    "machine variant with workload quick",
+		Groups: []flagset.Group{
+			{Title: "SIMULATION", Flags: "cores trace length seeds seed processes"},
+			{Title: "VALIDATION", Flags: "validate fit"},
+			{Title: "FILES", Flags: "save plots json"},
+		},
 		Exec: func(ctx context.Context, args []string) error {
 			files, err := flagset.Interleaved(fs, args)
 			if err != nil {

@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
@@ -25,12 +23,12 @@ import (
 // paperDir is where the results behind the paper lie.
 const paperDir = base.ResultsDir + "/paper"
 
-func Command(inv *base.Invocation) *ffcli.Command {
-	fs := flagset.New("report", &inv.Help)
+func Command(inv *base.Invocation) *flagset.Command {
+	fs := flagset.New("report")
 	out := fs.String("o", "report.html", "write the report to `FILE`, ending in .html or .md")
 	var baseline string
 	base.DefineBaseline(fs, &baseline, "that of the run")
-	c := &ffcli.Command{
+	c := &flagset.Command{
 		Name: "report", ShortUsage: "xbench report [flags] [RESULTS...]", ShortHelp: "Write a report with a recommendation, plots and trade-offs.",
 		LongHelp: `RESULTS are files written by xbench run or by another command with -save, or folders
 of them. From a folder, the newest file of each kind and variant is used. All runs must

@@ -82,7 +82,7 @@ func TestDefaultRunHasRoomForAllVariants(t *testing.T) {
 	inv := commandtest.Invocation(io.Discard, io.Discard)
 	inv.Variants = base.OwnVariants
 	for _, cpus := range []int{2, 64} {
-		f, _ := newRunFlags(io.Discard)
+		f, _ := newRunFlags()
 		plan, err := configure(inv, f, machineOf(cpus, 1), new(result.Run))
 		if err != nil {
 			t.Fatal(err)
@@ -116,7 +116,7 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 	} {
 		t.Run(fmt.Sprintf("cpus=%d/siblings=%d", c.cpus, c.siblings), func(t *testing.T) {
 			top := machineOf(c.cpus, c.siblings)
-			f, _ := newRunFlags(io.Discard)
+			f, _ := newRunFlags()
 			plan := planOn(t, top, f)
 			cfg, samples := *plan.workloads, plan.reserved
 			rounds := cmp.Or(map[int]int{192: 20, 255: 14}[c.cpus], 21) // there, 256 workers nearly repeat each case
@@ -175,7 +175,7 @@ func TestFlagsOnABigMachine(t *testing.T) {
 		"-cpus 0-15":                      {[]int{1, 2, 4, 8, 16}, 512},
 		"-quick":                          {[]int{1, 2, 4, 16, 64}, 2048},
 	} {
-		f, fs := newRunFlags(io.Discard)
+		f, fs := newRunFlags()
 		if err := fs.Parse(strings.Fields(args)); err != nil {
 			t.Fatal(err)
 		}
@@ -199,7 +199,7 @@ func TestResumeKeepsTheGoroutines(t *testing.T) {
 	if err := rec.Save(); err != nil {
 		t.Fatal(err)
 	}
-	f, _ := newRunFlags(io.Discard)
+	f, _ := newRunFlags()
 	f.resume = rec.JSONPath()
 	if rec, f, err = resumed(f); err != nil {
 		t.Fatal(err)
@@ -225,7 +225,7 @@ func TestStagesByFlags(t *testing.T) {
 		"-pace 1x":                 {check: true},
 		"-workload txn -endure 1m": {true, false, true, time.Minute},
 	} {
-		f, fs := newRunFlags(io.Discard)
+		f, fs := newRunFlags()
 		if err := fs.Parse(strings.Fields(args)); err != nil {
 			t.Fatal(err)
 		}
@@ -252,7 +252,7 @@ func TestConfigure(t *testing.T) {
 		{ID: 0, Core: 0}, {ID: 1, Core: 0}, {ID: 2, Core: 1}, {ID: 3, Core: 1}, {ID: 4, Core: 2}, {ID: 5, Core: 3},
 	}}
 	f := func(change func(*runFlags)) *runFlags {
-		f, _ := newRunFlags(nil)
+		f, _ := newRunFlags()
 		f.gc, f.pinned, f.workload = "off", flagset.PinnedFalse, "txn"
 		change(f)
 		return f
@@ -340,7 +340,7 @@ func TestParseRates(t *testing.T) {
 
 func TestOwnMixHasNoFinal(t *testing.T) {
 	for name, want := range map[string]bool{"txn": true, "ycsb-a/reads=99": false, "ssi": false} {
-		f, fs := newRunFlags(io.Discard)
+		f, fs := newRunFlags()
 		if err := fs.Parse([]string{"-store", "-workload", name}); err != nil {
 			t.Fatal(err)
 		}
@@ -372,7 +372,7 @@ func TestADesignWithoutGuardsLeavesTheFinal(t *testing.T) {
 	}{{2, true}, {1, false}} {
 		inv := commandtest.Invocation(io.Discard, io.Discard)
 		inv.Variants = append(slices.Clone(variants.All[:c.others]), mine)
-		f, _ := newRunFlags(io.Discard)
+		f, _ := newRunFlags()
 		plan, err := configure(inv, f, machineOf(2, 1), new(result.Run))
 		if err != nil {
 			t.Fatal(err)
@@ -384,7 +384,7 @@ func TestADesignWithoutGuardsLeavesTheFinal(t *testing.T) {
 }
 
 func TestMemoryCapReachesTheSamples(t *testing.T) {
-	f, fs := newRunFlags(io.Discard)
+	f, fs := newRunFlags()
 	if err := fs.Parse([]string{"-workload", "ycsb-a/hold=10s", "-memory-cap", "300", "-variant", "epoch"}); err != nil {
 		t.Fatal(err)
 	}
@@ -404,7 +404,7 @@ func TestHoldNamesADesignWithoutAList(t *testing.T) {
 	}{{"ycsb-a/hold=1s", false, true}, {"ycsb-a/hold=1s", true, false}, {"ycsb-a", false, false}} {
 		inv := commandtest.Invocation(io.Discard, io.Discard)
 		inv.Variants = []variants.Variant{variants.All[0], {Name: "engine", New: enginetest.Options{Lists: c.lists}.New}}
-		f, fs := newRunFlags(io.Discard)
+		f, fs := newRunFlags()
 		if err := fs.Parse([]string{"-workload", c.workload}); err != nil {
 			t.Fatal(err)
 		}

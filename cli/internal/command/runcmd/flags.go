@@ -3,7 +3,6 @@ package runcmd
 import (
 	"flag"
 	"fmt"
-	"io"
 	"math"
 	"slices"
 	"strconv"
@@ -35,8 +34,8 @@ type runFlags struct {
 }
 
 // newRunFlags returns the flags of xbench run, and their set.
-func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
-	fs := flagset.New("run", help)
+func newRunFlags() (*runFlags, *flag.FlagSet) {
+	fs := flagset.New("run")
 	f := &runFlags{set: fs}
 	f.with.Define(fs)
 	f.stageFlags.define(fs)
@@ -112,7 +111,7 @@ func resumed(now *runFlags) (*result.Recorder, *runFlags, error) {
 		return nil, nil, err
 	}
 	line := rec.Run().Command
-	f, began := newRunFlags(io.Discard)
+	f, began := newRunFlags()
 	if len(line) < 2 || line[0] != "xbench" || line[1] != "run" || began.Parse(line[2:]) != nil || f.resume != "" {
 		return nil, nil, fmt.Errorf("resume: %s was started with %q, which is not an xbench run command: start a new run", path, strings.Join(line, " "))
 	}

@@ -14,7 +14,7 @@ import (
 
 func planWithin(t *testing.T, top pin.Topology, l limits.Limits, args string) *runPlan {
 	t.Helper()
-	f, fs := newRunFlags(io.Discard)
+	f, fs := newRunFlags()
 	if err := fs.Parse(strings.Fields("-variant rwmutex,epoch " + args)); err != nil {
 		t.Fatal(err)
 	}

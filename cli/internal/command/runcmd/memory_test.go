@@ -37,7 +37,7 @@ func TestTablesFitTheMemoryLimit(t *testing.T) {
 		{16, "-workload txn", "", ""},
 		{0, "-rows 10000000", "", ""},
 	} {
-		f, fs := newRunFlags(io.Discard)
+		f, fs := newRunFlags()
 		if err := fs.Parse(strings.Fields("-variant epoch " + c.args)); err != nil {
 			t.Fatal(err)
 		}

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/evidence"
@@ -23,9 +21,9 @@ import (
 	"xidlab/internal/pin"
 )
 
-func Command(inv *base.Invocation) *ffcli.Command {
-	f, fs := newRunFlags(&inv.Help)
-	return &ffcli.Command{
+func Command(inv *base.Invocation) *flagset.Command {
+	f, fs := newRunFlags()
+	return &flagset.Command{
 		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, recommend one and write a report.",
 		LongHelp: `Has seven stages: a short correctness check, an endurance run of many goroutines on one
 manager, interleaved samples of every workload, YCSB and TPC-B on an MVCC store,
@@ -62,12 +60,13 @@ EXIT CODES
   4    a problem with this machine, such as an unwritable folder or failed CPU pinning
   130  interrupted; the results so far are saved, and -resume continues`,
 		FlagSet: fs,
-		UsageFunc: flagset.Usage("variant baseline workload with quick details",
-			flagset.Group{Title: "OTHER MEASUREMENTS", Flags: "trace pace rate costs explain"},
-			flagset.Group{Title: "TIME AND MACHINE", Flags: "duration slices threads cpus pinned gc seed"},
-			flagset.Group{Title: "STAGES", Flags: "check endure goroutines memory-cap store rows"},
-			flagset.Group{Title: "FILES", Flags: "o plots json resume"},
-		),
+		Main:    "variant baseline workload with quick details",
+		Groups: []flagset.Group{
+			{Title: "OTHER MEASUREMENTS", Flags: "trace pace rate costs explain"},
+			{Title: "TIME AND MACHINE", Flags: "duration slices threads cpus pinned gc seed"},
+			{Title: "STAGES", Flags: "check endure goroutines memory-cap store rows"},
+			{Title: "FILES", Flags: "o plots json resume"},
+		},
 		Exec: flagset.NoArguments(func(ctx context.Context) error {
 			var rec *result.Recorder
 			begun := new(result.Run)

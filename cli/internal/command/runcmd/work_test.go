@@ -18,7 +18,7 @@ import (
 
 func planOf(t *testing.T, args string, begun *result.Run) *runPlan {
 	t.Helper()
-	f, fs := newRunFlags(io.Discard)
+	f, fs := newRunFlags()
 	if err := fs.Parse(strings.Fields(args)); err != nil {
 		t.Fatal(err)
 	}
