@@ -6,8 +6,8 @@ import (
 	"math"
 	"time"
 
-	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -29,7 +29,7 @@ type Config struct {
 	// Budget is the approximate total time. It determines the number and length of the samples. Both
 	// have limits, so a run with few benchmark cases may end early, and a run with very many may
 	// exceed the budget. Most of the time goes to the lowest and highest thread counts in the headline
-	// mode, which is the mode that best represents a server (see [result.ModeRank]).
+	// mode, which is the mode that best represents a server (see [measured.ModeRank]).
 	Budget time.Duration
 	// Strict lets the cases outside the headline mode have as few as one sample, before the budget is exceeded.
 	// Those of the headline mode then get MinRounds samples at every thread count.
@@ -41,7 +41,7 @@ type Config struct {
 	HeadlineLoads []workload.Load
 	// Curve has those of Threads that only add points to a scaling curve. Their cases are measured in the headline
 	// mode, in every second round, and without latencies. Without MinRounds and Store, they get at least six samples.
-	// With Store, they go to [result.Stages.Curve].
+	// With Store, they go to [measured.Stages.Curve].
 	Curve []int
 	// Weight, if not nil, replaces the rule by which [Config.Budget] favours thread counts. It returns
 	// how many samples a case of the headline mode gets in each round. With 0, and in the other modes,
@@ -55,9 +55,9 @@ type Config struct {
 	// Into, if not nil, selects another list of the stages for the cases of Store. Measure replaces that list.
 	// These cases get response times at each of Rates, but no closed loop and no latencies of calls. Each
 	// quantile of these times is the median of that quantile in the samples.
-	Into func(*result.Stages) *[]result.Row
+	Into func(*measured.Stages) *[]measured.Row
 	// Facts, if not nil, describes a workload for its rows.
-	Facts func(workload.Load) result.RowFacts
+	Facts func(workload.Load) measured.RowFacts
 	// MemoryCap is the growth of the live heap, in bytes, that ends a sample of a workload with a hold. The default
 	// is 1 GiB. The memory limit of the process can end such a sample earlier.
 	MemoryCap int64
@@ -66,7 +66,7 @@ type Config struct {
 	Untimed bool
 	// CheckPinning adds a caveat to the run if a pinned headline mode slows a variant that waits.
 	CheckPinning bool
-	// MayUnpin lets that check make the headline mode an unpinned one; see [result.Stages.Unpinned].
+	// MayUnpin lets that check make the headline mode an unpinned one; see [measured.Stages.Unpinned].
 	MayUnpin bool
 	unpinned bool
 
@@ -84,16 +84,16 @@ type Config struct {
 	Paced bool
 
 	// Rates are target rates, in units of work per second over all workers. Response times are
-	// measured in the first mode, at each rate and in a closed loop. See [result.Response].
+	// measured in the first mode, at each rate and in a closed loop. See [measured.Response].
 	Rates []float64
 	// ResponseSamples, if not 0, adds response times in the headline mode at the highest thread count. These cases
-	// get so many samples at each rate, and keep [result.Response.Samples]. With Weight, only the first load gets them.
+	// get so many samples at each rate, and keep [measured.Response.Samples]. With Weight, only the first load gets them.
 	ResponseSamples int
 
 	Clock    pin.Clock      // the clock that times the measurement windows and latencies
 	Progress func(Progress) // may be nil; called before each sample
 	// WatchLoad, if not nil, returns a function that reports whether the machine has been busy since that call.
-	// Its answers become [result.Slice.Busy].
+	// Its answers become [measured.Slice.Busy].
 	WatchLoad func() (busy func() bool)
 }
 

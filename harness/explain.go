@@ -2,8 +2,8 @@ package harness
 
 import (
 	"xidlab/core"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 )
 
 // counters returns what the manager has counted by now, if it is asked and can
@@ -46,14 +46,14 @@ func (e *explanation) add(slice []core.Counter) {
 }
 
 // counters returns those that are not 0, for a row of so many units.
-func (e *explanation) counters(units float64) (list []result.Counter) {
+func (e *explanation) counters(units float64) (list []measured.Counter) {
 	for i, c := range e.all {
 		value := float64(c.Value) / units * 1000
 		if c.Gauge {
 			value = stats.Summarize(e.gauges[i]).Median
 		}
 		if value != 0 {
-			list = append(list, result.Counter{Name: c.Name, Meaning: c.Meaning, Gauge: c.Gauge, Value: value})
+			list = append(list, measured.Counter{Name: c.Name, Meaning: c.Meaning, Gauge: c.Gauge, Value: value})
 		}
 	}
 	return list

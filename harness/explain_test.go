@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // TestExplained: counters are per 1000 ops of all phases, gauges as they stand
@@ -35,7 +35,7 @@ func TestExplained(t *testing.T) {
 	}
 	cfg.Explained, cfg.Threads = false, []int{1}
 	r, _, err := measure(t, t.Context(), cfg)
-	if err != nil || slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Counters != nil }) {
+	if err != nil || slices.ContainsFunc(r.Rows, func(row measured.Row) bool { return row.Counters != nil }) {
 		t.Errorf("%v: counters that nobody asked for", err)
 	}
 }

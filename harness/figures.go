@@ -5,7 +5,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -13,8 +13,8 @@ import (
 // count. For pinned workers, usages holds each worker's change in [pin.ThreadUsage] over the sample,
 // and process the change in [pin.ProcessUsage]. Unpinned workers have no threads of their own, so
 // usages then holds only the usage of the process.
-func newContamination(wall time.Duration, threads int, usages []pin.Usage, process pin.Usage, machine pin.Disturbance) result.Contamination {
-	c := result.Contamination{Steal: machine.Steal, Pressure: machine.Pressure, CoRun: pin.Unknown}
+func newContamination(wall time.Duration, threads int, usages []pin.Usage, process pin.Usage, machine pin.Disturbance) measured.Contamination {
+	c := measured.Contamination{Steal: machine.Steal, Pressure: machine.Pressure, CoRun: pin.Unknown}
 	if len(usages) == 0 {
 		c.RunDelay, c.Voluntary, c.Involuntary, c.Faults = pin.Unknown, pin.Unknown, pin.Unknown, pin.Unknown
 		return c
@@ -52,8 +52,8 @@ var ladder = []float64{0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.98, 0.99, 0.995, 0.998
 // NewLatency summarises the merged histograms of all workers. It keeps a quantile only if at least
 // ten sampled calls exceed it; a higher quantile would say no more than the maximum does. The
 // argument nanoseconds converts the histogram's values to nanoseconds.
-func NewLatency(op string, h *hdrhistogram.Histogram, nanoseconds func(ticks int64) float64) result.Latency {
-	l := result.Latency{Op: op, Count: h.TotalCount()}
+func NewLatency(op string, h *hdrhistogram.Histogram, nanoseconds func(ticks int64) float64) measured.Latency {
+	l := measured.Latency{Op: op, Count: h.TotalCount()}
 	if l.Count == 0 {
 		return l
 	}
@@ -62,7 +62,7 @@ func NewLatency(op string, h *hdrhistogram.Histogram, nanoseconds func(ticks int
 		if q > 0.5 && float64(l.Count)*(1-q) < 10 {
 			break
 		}
-		l.Quantiles = append(l.Quantiles, result.Quantile{Q: q, Nanoseconds: nanoseconds(h.ValueAtQuantile(q * 100))})
+		l.Quantiles = append(l.Quantiles, measured.Quantile{Q: q, Nanoseconds: nanoseconds(h.ValueAtQuantile(q * 100))})
 	}
 	return l
 }

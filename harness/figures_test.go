@@ -6,7 +6,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -16,7 +16,7 @@ func TestNewContamination(t *testing.T) {
 		{CPU: 50, RunDelay: 50, Voluntary: 3, Involuntary: 4, Faults: 6},
 	}
 	got := newContamination(100, 2, workers, pin.Usage{CPU: 165}, pin.Disturbance{Steal: 5, Pressure: pin.Unknown})
-	want := result.Contamination{RunDelay: 60, Own: 25, Voluntary: 4, Involuntary: 6, Faults: 11, Steal: 5, Pressure: pin.Unknown, CoRun: 0.5}
+	want := measured.Contamination{RunDelay: 60, Own: 25, Voluntary: 4, Involuntary: 6, Faults: 11, Steal: 5, Pressure: pin.Unknown, CoRun: 0.5}
 	if got != want {
 		t.Errorf("pinned: %+v, want %+v", got, want)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 func TestLoadMarksOnePeriod(t *testing.T) {
@@ -33,8 +33,8 @@ func TestBusySamplesAreStored(t *testing.T) {
 		cfg.Threads, cfg.Rates = []int{1}, []float64{200_000}
 		cfg.WatchLoad = func() func() bool { return func() bool { return busy } }
 		row := rowOf(mustMeasure(t, cfg), "txn", "rwmutex", 1)
-		samples := slices.Concat(row.Slices, []result.Slice{*row.Sampled}, row.Responses[1].Slices)
-		if slices.ContainsFunc(samples, func(s result.Slice) bool { return s.Busy != busy }) {
+		samples := slices.Concat(row.Slices, []measured.Slice{*row.Sampled}, row.Responses[1].Slices)
+		if slices.ContainsFunc(samples, func(s measured.Slice) bool { return s.Busy != busy }) {
 			t.Errorf("busy is %v, but the samples are %+v", busy, samples)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -103,7 +104,7 @@ func (m *measurement) closeKept() {
 	}
 }
 
-func (m *measurement) earlierRows() []result.Row {
+func (m *measurement) earlierRows() []measured.Row {
 	if m.cfg.Into != nil {
 		return *m.cfg.Into(&m.rec.Run().Stages)
 	}
@@ -368,7 +369,7 @@ func (c *cell) add(out *sliceResult, k kind, clock pin.Clock) (markBusy func()) 
 }
 
 // finished returns the row as it stands.
-func (c *cell) finished(clock pin.Clock) result.Row {
+func (c *cell) finished(clock pin.Clock) measured.Row {
 	row := c.row
 	row.Metrics = nil
 	units := max(c.units, 1) // there are none if nothing is new since an interruption
@@ -376,7 +377,7 @@ func (c *cell) finished(clock pin.Clock) result.Row {
 	row.AllocsPerOp = math.Round(c.mallocs/units*1e4) / 1e4
 	row.BytesPerOp = math.Round(c.bytes/units*1e2) / 1e2
 	for _, name := range c.names {
-		row.Metrics = append(row.Metrics, result.Metric{Name: name, Value: stats.Summarize(c.metrics[name]).Median})
+		row.Metrics = append(row.Metrics, measured.Metric{Name: name, Value: stats.Summarize(c.metrics[name]).Median})
 	}
 	row.Counters = c.explained.counters(units)
 	c.blend(&row)
@@ -392,15 +393,15 @@ func (c *cell) finished(clock pin.Clock) result.Row {
 // save puts the rows into the recorder, in the order of the plan, and saves it.
 func (m *measurement) save() error {
 	put, into := m.rec.Put, m.cfg.Into
-	var list []result.Row // for into
+	var list []measured.Row // for into
 	if into != nil {
-		put = func(row result.Row) error { list = append(list, row); return nil }
+		put = func(row measured.Row) error { list = append(list, row); return nil }
 	} else if m.cfg.Store {
-		put = func(row result.Row) error {
+		put = func(row measured.Row) error {
 			if !slices.Contains(m.cfg.Curve, row.Threads) {
 				return m.rec.PutStore(row)
 			}
-			list, into = append(list, row), func(s *result.Stages) *[]result.Row { return &s.Curve }
+			list, into = append(list, row), func(s *measured.Stages) *[]measured.Row { return &s.Curve }
 			return nil
 		}
 	}
@@ -417,7 +418,7 @@ func (m *measurement) save() error {
 		}
 	}
 	if into != nil {
-		m.rec.Update(func(s *result.Stages) { *into(s) = list })
+		m.rec.Update(func(s *measured.Stages) { *into(s) = list })
 	}
 	return m.rec.Save()
 }

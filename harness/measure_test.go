@@ -17,6 +17,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants/rwmutex"
@@ -68,7 +69,7 @@ func small(t *testing.T, variants []Variant, names ...string) Config {
 	}
 }
 
-func measure(t *testing.T, ctx context.Context, cfg Config) (*result.Run, []string, error) {
+func measure(t *testing.T, ctx context.Context, cfg Config) (*measured.Run, []string, error) {
 	t.Helper()
 	rec := newRecorder(t, t.TempDir(), cfg)
 	notes, err := Measure(ctx, cfg, rec)
@@ -82,7 +83,7 @@ func measure(t *testing.T, ctx context.Context, cfg Config) (*result.Run, []stri
 	return saved, notes, err
 }
 
-func mustMeasure(t *testing.T, cfg Config) *result.Run {
+func mustMeasure(t *testing.T, cfg Config) *measured.Run {
 	t.Helper()
 	r, _, err := measure(t, t.Context(), cfg)
 	if cfg.CPUs != nil && (errors.Is(err, errors.ErrUnsupported) || errors.Is(err, os.ErrPermission)) {
@@ -96,14 +97,14 @@ func mustMeasure(t *testing.T, cfg Config) *result.Run {
 
 func newRecorder(t *testing.T, dir string, cfg Config) *result.Recorder {
 	t.Helper()
-	rec, err := result.Create(dir, result.Run{Env: ReadEnv(pin.ReadTopology(), cfg.Clock)})
+	rec, err := result.Create(dir, measured.Run{Env: ReadEnv(pin.ReadTopology(), cfg.Clock)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	return rec
 }
 
-func rowOf(r *result.Run, workload, variant string, threads int) *result.Row {
+func rowOf(r *measured.Run, workload, variant string, threads int) *measured.Row {
 	for i := range r.Rows {
 		if row := &r.Rows[i]; row.Workload == workload && row.Variant == variant && row.Threads == threads {
 			return row
@@ -130,7 +131,7 @@ func TestMeasure(t *testing.T) {
 	for _, threads := range cfg.Threads {
 		for _, want := range [][2]string{
 			{"txn", "rwmutex"}, {"txn", "second"}, {"txn-snapshot", "rwmutex"}, {"txn-snapshot", "second"}, {"retain", "rwmutex"}, {"retain", "second"},
-			{result.EmptyLoop, result.Reference}, {result.FetchAdd, result.Reference}, {result.FetchAddPadded, result.Reference},
+			{measured.EmptyLoop, measured.Reference}, {measured.FetchAdd, measured.Reference}, {measured.FetchAddPadded, measured.Reference},
 		} {
 			row := rowOf(r, want[0], want[1], threads)
 			if row == nil {
@@ -144,7 +145,7 @@ func TestMeasure(t *testing.T) {
 				t.Errorf("%s: unit %q, gc %q", row.Name(), row.Unit, row.GC)
 			}
 			switch sampled := len(row.Latencies) > 0; {
-			case (row.Sampled != nil) != (row.Variant != result.Reference):
+			case (row.Sampled != nil) != (row.Variant != measured.Reference):
 				t.Errorf("%s: the slice of the latencies is %+v", row.Name(), row.Sampled)
 			case row.Sampled == nil && sampled:
 				t.Errorf("%s: latencies of no slice: %v", row.Name(), row.Latencies)
@@ -153,7 +154,7 @@ func TestMeasure(t *testing.T) {
 			}
 		}
 	}
-	if (rowOf(r, result.PingPong, result.Reference, 2) == nil) != (rowOf(r, result.PingPong, result.Reference, 1) != nil) {
+	if (rowOf(r, measured.PingPong, measured.Reference, 2) == nil) != (rowOf(r, measured.PingPong, measured.Reference, 1) != nil) {
 		t.Error("ping-pong is for two threads")
 	}
 	if row := rowOf(r, "txn-snapshot", "rwmutex", 1); row != nil {
@@ -163,7 +164,7 @@ func TestMeasure(t *testing.T) {
 	}
 	row := rowOf(r, "retain", "rwmutex", 2)
 	for _, name := range []string{"horizon-lag-xids", retainedMetric} {
-		if !slices.ContainsFunc(row.Metrics, func(m result.Metric) bool { return m.Name == name }) {
+		if !slices.ContainsFunc(row.Metrics, func(m measured.Metric) bool { return m.Name == name }) {
 			t.Errorf("%s: no metric %s in %v", row.Name(), name, row.Metrics)
 		}
 	}

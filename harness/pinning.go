@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // A pinned worker is locked to its thread. If it waits for another goroutine, the thread sleeps in the kernel,
@@ -54,7 +54,7 @@ func (m *measurement) checkPinning(ctx context.Context, trial trialFunc) error {
 			slight = append(slight, text)
 		}
 	}
-	m.rec.Update(func(s *result.Stages) { s.Facts.PinningChecked = true })
+	m.rec.Update(func(s *measured.Stages) { s.Facts.PinningChecked = true })
 	advice := "; compare with -pinned=false -gc=ballast." // without -gc, that flag turns the Go GC off
 	if m.cfg.headline().GC != GCBallast {
 		advice = "; compare with -pinned=false."
@@ -71,7 +71,7 @@ func (m *measurement) checkPinning(ctx context.Context, trial trialFunc) error {
 
 // replanUnpinned adds the unpinned cases, and gives them most of the remaining budget.
 func (m *measurement) replanUnpinned() {
-	m.rec.Update(func(s *result.Stages) { s.Unpinned = true })
+	m.rec.Update(func(s *measured.Stages) { s.Unpinned = true })
 	m.cfg.unpin()
 	old, begun := *m.schedule, map[string]*task{}
 	for _, t := range old.tasks {
@@ -126,7 +126,7 @@ func distortedBy(rate func(pinned bool) (float64, error)) (ratio float64, err er
 func (m *measurement) trial(ctx context.Context, c *cell, pinned bool) (rate float64, err error) {
 	t := newCell(c.load, c.row.Variant, c.manager, c.row.Threads, c.mode)
 	t.mode.Pinned, t.kept, t.heavy, t.room, t.warmUp = pinned, c.kept, true, c.room, c.warmUp
-	t.row.Slices = make([]result.Slice, 1) // a case's first sample would force collections
+	t.row.Slices = make([]measured.Slice, 1) // a case's first sample would force collections
 	err = m.slice(ctx, t, m.cfg.Seed, kind{}, targetWindow)
 	if c.dropped = t.dropped; err != nil || t.dropped {
 		return 0, err

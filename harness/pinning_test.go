@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 func TestDistortedBy(t *testing.T) {
@@ -42,8 +42,8 @@ func afterFirstRound(t *testing.T, cfg *Config) *measurement {
 	for _, task := range m.schedule.tasks {
 		task.taken = 1
 		for _, c := range task.group {
-			sleepy := result.Contamination{Voluntary: 50_000}
-			c.row.Slices, c.units = []result.Slice{{Ops: 1, Seconds: 1, WorkerOps: []int64{1}, Contamination: sleepy}}, 1
+			sleepy := measured.Contamination{Voluntary: 50_000}
+			c.row.Slices, c.units = []measured.Slice{{Ops: 1, Seconds: 1, WorkerOps: []int64{1}, Contamination: sleepy}}, 1
 		}
 	}
 	return m
@@ -83,7 +83,7 @@ func TestWaitingVariantIsRankedUnpinned(t *testing.T) {
 		if err := m.checkPinning(t.Context(), nil); err != nil || !r.Facts.PinningChecked { // no new trial
 			t.Errorf("%+v, %v", r.Facts, err)
 		}
-		pinned := slices.DeleteFunc(r.Measured(), func(row *result.Row) bool { return !row.Pinned })
+		pinned := slices.DeleteFunc(r.Measured(), func(row *measured.Row) bool { return !row.Pinned })
 		if rows := r.Headline(); len(rows) != 4 || rows[0].Pinned == c.unpins || len(pinned) != 4 {
 			t.Fatalf("%d pinned rows, and the headline %v", len(pinned), rows)
 		}

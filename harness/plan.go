@@ -8,13 +8,13 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/measured"
 )
 
 // A cell is a row in the making.
 type cell struct {
-	row     result.Row
+	row     measured.Row
 	load    workload.Load
 	mode    Mode
 	manager func() core.Manager // nil for a reference
@@ -34,8 +34,8 @@ type cell struct {
 	explained             explanation
 	responding            []*responding
 
-	before *result.Row // as it was before an interruption; nil if there was none
-	rounds int         // of slices that it has from then
+	before *measured.Row // as it was before an interruption; nil if there was none
+	rounds int           // of slices that it has from then
 }
 
 // A reusable load has a long setup, and neither its workers nor Finish change the manager. All
@@ -58,7 +58,7 @@ func plan(cfg *Config) (groups []group) {
 			refs = append(refs, readReferences()...)
 		}
 		for _, ref := range refs {
-			g = append(g, newCell(ref, result.Reference, nil, threads, cfg.Modes[0]))
+			g = append(g, newCell(ref, measured.Reference, nil, threads, cfg.Modes[0]))
 		}
 		groups = append(groups, g)
 	}
@@ -67,7 +67,7 @@ func plan(cfg *Config) (groups []group) {
 		if headlineOnly {
 			modes = slices.DeleteFunc(slices.Clone(modes), func(m Mode) bool { return !cfg.covers(cfg.headline(), m) })
 		}
-		var facts result.RowFacts
+		var facts measured.RowFacts
 		if cfg.Facts != nil {
 			facts = cfg.Facts(load)
 		}
@@ -111,7 +111,7 @@ func fixedWorkers(load workload.Load) int {
 func newCell(load workload.Load, variant string, manager func() core.Manager, threads int, mode Mode) *cell {
 	c := &cell{load: load, mode: mode, manager: manager, metrics: map[string][]float64{}}
 	name, params := splitName(load.Name())
-	c.row = result.Row{
+	c.row = measured.Row{
 		Workload: name, Params: params, Variant: variant, Threads: threads,
 		Pinned: mode.Pinned, GC: string(mode.GC), Unit: "transaction",
 	}
@@ -122,12 +122,12 @@ func newCell(load workload.Load, variant string, manager func() core.Manager, th
 }
 
 // splitName takes the parameters off a name such as "txn-snapshot/active=16".
-func splitName(name string) (string, []result.Param) {
+func splitName(name string) (string, []measured.Param) {
 	parts := strings.Split(name, "/")
-	var params []result.Param
+	var params []measured.Param
 	for _, p := range parts[1:] {
 		key, value, _ := strings.Cut(p, "=")
-		params = append(params, result.Param{Key: key, Value: value})
+		params = append(params, measured.Param{Key: key, Value: value})
 	}
 	return parts[0], params
 }

@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 
 	"xidlab/core"
-	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/measured"
 )
 
 // A reference is a Load that measures the machine; it uses no manager.
@@ -18,12 +18,12 @@ type reference struct {
 // references returns the loads of the reference rows at a number of threads.
 func references(threads int) []*reference {
 	refs := []*reference{
-		{result.EmptyLoop, "iteration", emptyLoops},
-		{result.FetchAdd, "increment", sharedCounter},
-		{result.FetchAddPadded, "increment", paddedCounters},
+		{measured.EmptyLoop, "iteration", emptyLoops},
+		{measured.FetchAdd, "increment", sharedCounter},
+		{measured.FetchAddPadded, "increment", paddedCounters},
 	}
 	if threads == 2 {
-		refs = append(refs, &reference{result.PingPong, "transfer", pingPong})
+		refs = append(refs, &reference{measured.PingPong, "transfer", pingPong})
 	}
 	return refs
 }
@@ -128,7 +128,7 @@ func (w bounce) Step(*workload.Sampler) (units int) {
 
 // readReferences returns the loads of [Config.ReadReferences].
 func readReferences() []*reference {
-	return []*reference{{result.InterfaceCall, "call", interfaceCalls}, {result.LoadCompare, "load", plainLoads}}
+	return []*reference{{measured.InterfaceCall, "call", interfaceCalls}, {measured.LoadCompare, "load", plainLoads}}
 }
 
 // referenceWords is the working set of the references for reads, as of the lookup workloads.

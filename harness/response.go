@@ -7,8 +7,8 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -129,9 +129,9 @@ func (c *cell) respond(rate float64, out *sliceResult) (kept *sliceResult) {
 
 // finished merges the slices that nobody disturbed, or, if there are none, all. It
 // does not look at the times.
-func (r *responding) finished(clock pin.Clock) result.Response {
+func (r *responding) finished(clock pin.Clock) measured.Response {
 	var merged []*hdrhistogram.Histogram
-	merge := func(wanted func(result.Slice) bool) (out result.Response, hist *hdrhistogram.Histogram) {
+	merge := func(wanted func(measured.Slice) bool) (out measured.Response, hist *hdrhistogram.Histogram) {
 		hist = newResponses()
 		out.Rate = r.rate
 		for _, s := range r.slices {
@@ -147,9 +147,9 @@ func (r *responding) finished(clock pin.Clock) result.Response {
 		}
 		return out, hist
 	}
-	out, hist := merge(func(s result.Slice) bool { return s.Contaminated() == "" && !s.Apart() })
+	out, hist := merge(func(s measured.Slice) bool { return s.Contaminated() == "" && !s.Apart() })
 	if len(out.Slices) == 0 {
-		out, hist = merge(func(result.Slice) bool { return true })
+		out, hist = merge(func(measured.Slice) bool { return true })
 	}
 	out.Latency = NewLatency("request", hist, clock.Nanoseconds)
 	for i := 0; r.typical && i < len(out.Latency.Quantiles); i++ {
@@ -162,10 +162,10 @@ func (r *responding) finished(clock pin.Clock) result.Response {
 	}
 	for i := 0; r.precise && i < len(r.slices); i++ {
 		h := r.slices[i].responses[0]
-		l := result.Latency{Op: out.Latency.Op, Count: h.TotalCount(), Max: clock.Nanoseconds(h.Max())}
+		l := measured.Latency{Op: out.Latency.Op, Count: h.TotalCount(), Max: clock.Nanoseconds(h.Max())}
 		for _, q := range []float64{0.5, 0.99} {
 			ns := clock.Nanoseconds(h.ValueAtQuantile(100 * q))
-			l.Quantiles = append(l.Quantiles, result.Quantile{Q: q, Nanoseconds: ns})
+			l.Quantiles = append(l.Quantiles, measured.Quantile{Q: q, Nanoseconds: ns})
 		}
 		out.Samples = append(out.Samples, l)
 	}

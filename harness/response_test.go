@@ -6,8 +6,8 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/measured"
 )
 
 // stalling takes 100 ticks a step of two units, and once 100000.
@@ -98,7 +98,7 @@ func TestSaturated(t *testing.T) {
 func TestDisturbedResponses(t *testing.T) {
 	slice := func(ticks int64, moved bool) *sliceResult {
 		out := &sliceResult{responses: []*hdrhistogram.Histogram{newResponses()}, requests: 1}
-		out.slice.Contamination = result.Contamination{CoRun: 1, Moved: moved}
+		out.slice.Contamination = measured.Contamination{CoRun: 1, Moved: moved}
 		if err := out.responses[0].RecordValue(ticks); err != nil {
 			t.Fatal(err)
 		}
@@ -146,7 +146,7 @@ func TestMeasureResponses(t *testing.T) {
 	r := mustMeasure(t, cfg)
 	rows := 0
 	for _, row := range r.Rows {
-		if row.Variant == result.Reference {
+		if row.Variant == measured.Reference {
 			if row.Responses != nil {
 				t.Errorf("%s has response times", row.Name())
 			}

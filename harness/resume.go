@@ -5,15 +5,15 @@ import (
 	"slices"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // adopt goes on with rows that were measured before the run was interrupted.
 //
 // Slices of a group are pairs: one round's are neighbours in time. So what the last
 // round did not do in the whole of a group is measured again.
-func adopt(groups []group, rows []result.Row) {
-	before := map[string]*result.Row{}
+func adopt(groups []group, rows []measured.Row) {
+	before := map[string]*measured.Row{}
 	for i := range rows {
 		if len(rows[i].Slices) > 0 {
 			before[rows[i].Name()] = &rows[i]
@@ -53,7 +53,7 @@ func keepFailures(groups []group, failures []evidence.Failure) (errs []error) {
 }
 
 // resume takes over a row with the slices of so many rounds.
-func (c *cell) resume(row result.Row, rounds int) {
+func (c *cell) resume(row measured.Row, rounds int) {
 	c.row = row
 	c.row.Slices = slices.Clone(row.Slices[:rounds])
 	c.before, c.rounds = &row, rounds
@@ -63,7 +63,7 @@ func (c *cell) resume(row result.Row, rounds int) {
 // interruption into row, weighted by the number of slices. (Of the slices that are
 // measured again they hold both.) What was timed last is kept unless it was timed
 // anew.
-func (c *cell) blend(row *result.Row) {
+func (c *cell) blend(row *measured.Row) {
 	if c.before == nil {
 		return
 	}
@@ -76,7 +76,7 @@ func (c *cell) blend(row *result.Row) {
 	mix := func(before, now float64) float64 { return old*before + (1-old)*now }
 	row.AllocsPerOp, row.BytesPerOp = mix(c.before.AllocsPerOp, row.AllocsPerOp), mix(c.before.BytesPerOp, row.BytesPerOp)
 	for _, m := range c.before.Metrics {
-		if i := slices.IndexFunc(row.Metrics, func(n result.Metric) bool { return n.Name == m.Name }); i >= 0 {
+		if i := slices.IndexFunc(row.Metrics, func(n measured.Metric) bool { return n.Name == m.Name }); i >= 0 {
 			row.Metrics[i].Value = mix(m.Value, row.Metrics[i].Value)
 		} else {
 			row.Metrics = append(row.Metrics, m)
@@ -84,12 +84,12 @@ func (c *cell) blend(row *result.Row) {
 	}
 	// A counter that is not there was 0.
 	for i := range row.Counters {
-		if !slices.ContainsFunc(c.before.Counters, func(n result.Counter) bool { return n.Name == row.Counters[i].Name }) {
+		if !slices.ContainsFunc(c.before.Counters, func(n measured.Counter) bool { return n.Name == row.Counters[i].Name }) {
 			row.Counters[i].Value = mix(0, row.Counters[i].Value)
 		}
 	}
 	for _, m := range c.before.Counters {
-		if i := slices.IndexFunc(row.Counters, func(n result.Counter) bool { return n.Name == m.Name }); i >= 0 {
+		if i := slices.IndexFunc(row.Counters, func(n measured.Counter) bool { return n.Name == m.Name }); i >= 0 {
 			row.Counters[i].Value = mix(m.Value, row.Counters[i].Value)
 		} else {
 			m.Value = mix(m.Value, 0)

@@ -11,6 +11,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/variants/rwmutex"
 )
 
@@ -41,8 +42,8 @@ func TestResume(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	measured := -1
-	cfg.Progress = func(p Progress) { measured = p.Total }
+	taken := -1
+	cfg.Progress = func(p Progress) { taken = p.Total }
 	if _, err := Measure(t.Context(), cfg, rec); err != nil {
 		t.Fatal(err)
 	}
@@ -67,18 +68,18 @@ func TestResume(t *testing.T) {
 		if row.Name() != old.Name() || len(row.Slices) != 4 || kept < 2 {
 			t.Errorf("%s: %d slices, the first %d of which are those of %s before", row.Name(), len(row.Slices), kept, old.Name())
 		}
-		if row.Variant != result.Reference {
+		if row.Variant != measured.Reference {
 			sampled++
 			if row.Sampled == nil || len(row.Latencies) == 0 || len(row.Metrics) != len(old.Metrics) || math.IsNaN(row.AllocsPerOp) {
 				t.Errorf("%s: %+v", row.Name(), row)
 			}
 		}
 	}
-	if most := 2*perRound + sampled; measured > most {
-		t.Errorf("%d slices were measured to go on, want at most %d", measured, most)
+	if most := 2*perRound + sampled; taken > most {
+		t.Errorf("%d slices were measured to go on, want at most %d", taken, most)
 	}
 	// Of all rounds done, and nothing but the latencies to measure, figures stay.
-	again := &result.Run{Rows: r.Rows}
+	again := &measured.Run{Rows: r.Rows}
 	groups := plan(&cfg)
 	adopt(groups, again.Rows)
 	for _, g := range groups {
@@ -98,11 +99,11 @@ func TestAdopt(t *testing.T) {
 	cfg := small(t, []Variant{good(), second, third}, "txn", "retain", "mixed")
 	cfg.Threads = []int{1}
 	groups := plan(&cfg)
-	rowsOf := func(g group, n ...int) (rows []result.Row) {
+	rowsOf := func(g group, n ...int) (rows []measured.Row) {
 		for i, c := range g {
 			row := c.row
 			for range n[i] {
-				row.Slices = append(row.Slices, result.Slice{Ops: 1, Seconds: 1, WorkerOps: []int64{1}})
+				row.Slices = append(row.Slices, measured.Slice{Ops: 1, Seconds: 1, WorkerOps: []int64{1}})
 			}
 			rows = append(rows, row)
 		}
@@ -122,19 +123,19 @@ func TestAdopt(t *testing.T) {
 }
 
 func TestBlend(t *testing.T) {
-	c := &cell{before: &result.Row{
-		AllocsPerOp: 1, Metrics: []result.Metric{{Name: "a", Value: 1}, {Name: "old", Value: 7}},
-		Counters: []result.Counter{{Name: "x", Value: 4}, {Name: "gone", Value: 8}},
+	c := &cell{before: &measured.Row{
+		AllocsPerOp: 1, Metrics: []measured.Metric{{Name: "a", Value: 1}, {Name: "old", Value: 7}},
+		Counters: []measured.Counter{{Name: "x", Value: 4}, {Name: "gone", Value: 8}},
 	}, rounds: 3}
-	c.row.Slices = make([]result.Slice, 4)
-	row := result.Row{
-		AllocsPerOp: 5, Metrics: []result.Metric{{Name: "a", Value: 5}},
-		Counters: []result.Counter{{Name: "x", Value: 0.4}, {Name: "new", Value: 8}},
+	c.row.Slices = make([]measured.Slice, 4)
+	row := measured.Row{
+		AllocsPerOp: 5, Metrics: []measured.Metric{{Name: "a", Value: 5}},
+		Counters: []measured.Counter{{Name: "x", Value: 0.4}, {Name: "new", Value: 8}},
 	}
 	c.blend(&row)
-	want := result.Row{
-		AllocsPerOp: 2, Metrics: []result.Metric{{Name: "a", Value: 2}, {Name: "old", Value: 7}},
-		Counters: []result.Counter{{Name: "x", Value: 3.1}, {Name: "new", Value: 2}, {Name: "gone", Value: 6}},
+	want := measured.Row{
+		AllocsPerOp: 2, Metrics: []measured.Metric{{Name: "a", Value: 2}, {Name: "old", Value: 7}},
+		Counters: []measured.Counter{{Name: "x", Value: 3.1}, {Name: "new", Value: 2}, {Name: "gone", Value: 6}},
 	}
 	if !reflect.DeepEqual(row, want) {
 		t.Errorf("%+v, want %+v: three quarters are from before", row, want)

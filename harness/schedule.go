@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 )
 
 const (
@@ -108,7 +108,7 @@ func (c *cell) expectedOverhead() time.Duration {
 // headline returns the mode that gets most of the budget.
 func (c *Config) headline() Mode {
 	return slices.MaxFunc(c.Modes, func(a, b Mode) int {
-		return result.ModeRank(a.Pinned != c.unpinned, string(a.GC)) - result.ModeRank(b.Pinned != c.unpinned, string(b.GC))
+		return measured.ModeRank(a.Pinned != c.unpinned, string(a.GC)) - measured.ModeRank(b.Pinned != c.unpinned, string(b.GC))
 	})
 }
 

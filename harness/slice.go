@@ -14,8 +14,8 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"xidlab/core"
-	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -62,7 +62,7 @@ func (r *sliceRun) crowded() bool {
 
 // sliceResult is what came of it.
 type sliceResult struct {
-	slice    result.Slice
+	slice    measured.Slice
 	units    int64 // in all phases
 	mallocs  uint64
 	bytes    uint64

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/scaling"
 	"xidlab/internal/test/scorecardtest"
 	ranking "xidlab/internal/verdict"
@@ -62,7 +62,7 @@ func TestAnswers(t *testing.T) {
 
 	// The worst case is quoted only if it is a clear loss of epoch.
 	worst := &ranking.Figure{Of: "epoch", Over: "lock", Summary: stats.Summary{Median: 0.5, Lo: 0.4, Hi: 0.6}}
-	worst.Cases = []*result.Row{{Workload: "w", Threads: 2}}
+	worst.Cases = []*measured.Row{{Workload: "w", Threads: 2}}
 	const loss = "is 0.50× (0.40 to 0.60) the throughput of `lock`, on `w` with 2 threads."
 	unclear, other := *worst, *worst
 	unclear.Hi, other.Of = 1, "osic"

@@ -4,11 +4,11 @@ import (
 	"slices"
 
 	"xidlab/harness/costs"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // costLines returns the lines of the table of costs.
-func costLines(run *result.Run) []costs.Line {
+func costLines(run *measured.Run) []costs.Line {
 	known := func(variant string) bool { return slices.Contains(run.Variants(), variant) }
 	return costs.Judge(run, costs.Variants(), known, run.Env.CPUs())
 }

@@ -11,8 +11,8 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	ranking "xidlab/internal/verdict"
 )
 
@@ -164,7 +164,7 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 }
 
 // withOnly returns r for a plot that shows only the variants of a list with commas. An empty list selects all.
-func withOnly(r *result.Run, list string) (*result.Run, error) {
+func withOnly(r *measured.Run, list string) (*measured.Run, error) {
 	if list == "" {
 		return r, nil
 	}

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 var machineVerbs = map[string]verb{
@@ -31,10 +31,10 @@ var machineVerbs = map[string]verb{
 		return value{}, unknown("property of the machine", c.args[0], there)
 	}},
 	"contaminated": {"contaminated [in=main]", func(e *engine, c *call, s style) (value, error) {
-		return e.shareOf(c, s, func(x result.Slice) bool { return x.Contaminated() != "" })
+		return e.shareOf(c, s, func(x measured.Slice) bool { return x.Contaminated() != "" })
 	}},
 	"apart": {"apart [in=main]", func(e *engine, c *call, s style) (value, error) {
-		return e.shareOf(c, s, result.Slice.Apart)
+		return e.shareOf(c, s, measured.Slice.Apart)
 	}},
 	"command": {"command RESULT", func(e *engine, c *call, _ style) (value, error) {
 		f, err := e.named(c)
@@ -60,7 +60,7 @@ func (e *engine) named(c *call) (*file, error) {
 }
 
 // shareOf is the share of a run's slices.
-func (e *engine) shareOf(c *call, s style, is func(result.Slice) bool) (value, error) {
+func (e *engine) shareOf(c *call, s style, is func(measured.Slice) bool) (value, error) {
 	f, err := e.store.runOf(cmp.Or(c.opt("in"), "main"))
 	if err != nil {
 		return value{}, err

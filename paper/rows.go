@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"xidlab/harness/compare"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -32,8 +32,8 @@ func filterOf(c *call) filter {
 
 // pick returns the one row that the filter describes. Of several modes, that with
 // pinned workers is taken, and of these the one beside a live heap.
-func (f filter) pick(run *result.Run) (*result.Row, error) {
-	rows := func(keep func(*result.Row) bool) (list []*result.Row) {
+func (f filter) pick(run *measured.Run) (*measured.Row, error) {
+	rows := func(keep func(*measured.Row) bool) (list []*measured.Row) {
 		for i := range run.Rows {
 			if r := &run.Rows[i]; len(r.Slices) > 0 && keep(r) {
 				list = append(list, r)
@@ -41,27 +41,27 @@ func (f filter) pick(run *result.Run) (*result.Row, error) {
 		}
 		return list
 	}
-	list := rows(func(r *result.Row) bool { return r.FullName() == f.workload })
+	list := rows(func(r *measured.Row) bool { return r.FullName() == f.workload })
 	if len(list) == 0 {
-		return nil, unknown("workload", f.workload, distinct(rows(func(*result.Row) bool { return true }), (*result.Row).FullName))
+		return nil, unknown("workload", f.workload, distinct(rows(func(*measured.Row) bool { return true }), (*measured.Row).FullName))
 	}
-	of := slices.DeleteFunc(slices.Clone(list), func(r *result.Row) bool { return r.Variant != f.variant })
+	of := slices.DeleteFunc(slices.Clone(list), func(r *measured.Row) bool { return r.Variant != f.variant })
 	if len(of) == 0 {
-		return nil, unknown("variant of "+f.workload, f.variant, distinct(list, func(r *result.Row) string { return r.Variant }))
+		return nil, unknown("variant of "+f.workload, f.variant, distinct(list, func(r *measured.Row) string { return r.Variant }))
 	}
-	fit := slices.DeleteFunc(slices.Clone(of), func(r *result.Row) bool {
+	fit := slices.DeleteFunc(slices.Clone(of), func(r *measured.Row) bool {
 		return f.threads != "" && strconv.Itoa(r.Threads) != f.threads ||
 			f.pinned != "" && strconv.FormatBool(r.Pinned) != f.pinned || f.gc != "" && r.GC != f.gc
 	})
 	if len(fit) == 0 {
 		return nil, unknown("benchmark case", fmt.Sprintf("%s threads=%s pinned=%s gc=%s", f.workload, cmp.Or(f.threads, "any"), cmp.Or(f.pinned, "any"), cmp.Or(f.gc, "any")), distinct(of, mode))
 	}
-	for _, better := range []func(*result.Row) bool{
-		func(r *result.Row) bool { return r.Pinned },
-		func(r *result.Row) bool { return r.GC == "ballast" },
+	for _, better := range []func(*measured.Row) bool{
+		func(r *measured.Row) bool { return r.Pinned },
+		func(r *measured.Row) bool { return r.GC == "ballast" },
 	} {
 		if slices.ContainsFunc(fit, better) {
-			fit = slices.DeleteFunc(fit, func(r *result.Row) bool { return !better(r) })
+			fit = slices.DeleteFunc(fit, func(r *measured.Row) bool { return !better(r) })
 		}
 	}
 	if len(fit) > 1 {
@@ -70,12 +70,12 @@ func (f filter) pick(run *result.Run) (*result.Row, error) {
 	return fit[0], nil
 }
 
-func mode(r *result.Row) string {
+func mode(r *measured.Row) string {
 	return fmt.Sprintf("threads=%d pinned=%v gc=%s", r.Threads, r.Pinned, r.GC)
 }
 
 // doubtOf says why the figures of a row are in doubt, or "".
-func doubtOf(f result.Figures) string {
+func doubtOf(f measured.Figures) string {
 	switch {
 	case f.NeverTogether():
 		return "the threads may never have run at the same time"
@@ -86,7 +86,7 @@ func doubtOf(f result.Figures) string {
 }
 
 // rowVerb is a verb about the figures of one row.
-func rowVerb(name, more string, eval func(r *result.Row, f result.Figures, c *call, s style) (float64, string, error)) verb {
+func rowVerb(name, more string, eval func(r *measured.Row, f measured.Figures, c *call, s style) (float64, string, error)) verb {
 	return verb{name + " " + strings.TrimSpace(rowUsage+more), func(e *engine, c *call, s style) (value, error) {
 		if len(c.args) < 2 {
 			return value{}, fmt.Errorf("%s needs a workload and a variant", c.verb)
@@ -138,16 +138,16 @@ func (c *call) take(what string) (string, error) {
 }
 
 var rowVerbs = map[string]verb{
-	"ns": rowVerb("ns", "", func(_ *result.Row, f result.Figures, _ *call, s style) (float64, string, error) {
+	"ns": rowVerb("ns", "", func(_ *measured.Row, f measured.Figures, _ *call, s style) (float64, string, error) {
 		return f.NsPerOp.Median, s.ns(f.NsPerOp.Median), nil
 	}),
-	"bytes": rowVerb("bytes", "", func(r *result.Row, _ result.Figures, _ *call, s style) (float64, string, error) {
+	"bytes": rowVerb("bytes", "", func(r *measured.Row, _ measured.Figures, _ *call, s style) (float64, string, error) {
 		if r.BytesPerOp == pin.Unknown {
 			return 0, "", nil
 		}
 		return r.BytesPerOp, s.bytes(tidy(r.BytesPerOp)), nil
 	}),
-	"latency": rowVerb("latency", " CALL QUANTILE|max", func(r *result.Row, _ result.Figures, c *call, s style) (float64, string, error) {
+	"latency": rowVerb("latency", " CALL QUANTILE|max", func(r *measured.Row, _ measured.Figures, c *call, s style) (float64, string, error) {
 		op, err := c.take("a call, such as commit")
 		if err != nil {
 			return 0, "", err
@@ -164,7 +164,7 @@ var rowVerbs = map[string]verb{
 		}
 		return 0, "", unknown("latency of "+r.Name()+" for the call", op, ops)
 	}),
-	"response": rowVerb("response", " QUANTILE|max at=RATE|closed", func(r *result.Row, _ result.Figures, c *call, s style) (float64, string, error) {
+	"response": rowVerb("response", " QUANTILE|max at=RATE|closed", func(r *measured.Row, _ measured.Figures, c *call, s style) (float64, string, error) {
 		q, err := c.take("a quantile, such as 0.99")
 		if err != nil {
 			return 0, "", err
@@ -191,7 +191,7 @@ var rowVerbs = map[string]verb{
 		}
 		return 0, "", unknown("response times of "+r.Name()+" at", c.opt("at"), loops)
 	}),
-	"metric": rowVerb("metric", " NAME", func(r *result.Row, _ result.Figures, c *call, s style) (float64, string, error) {
+	"metric": rowVerb("metric", " NAME", func(r *measured.Row, _ measured.Figures, c *call, s style) (float64, string, error) {
 		name, err := c.take("the name of a metric")
 		if err != nil {
 			return 0, "", err
@@ -224,7 +224,7 @@ func tidy(x float64) float64 {
 	return x
 }
 
-func quantile(l result.Latency, q string, s style) (float64, string, error) {
+func quantile(l measured.Latency, q string, s style) (float64, string, error) {
 	if q == "max" {
 		return l.Max, s.ns(l.Max), nil
 	}
@@ -257,7 +257,7 @@ func (e *engine) over(c *call, s style) (value, error) {
 	if err != nil {
 		return value{}, err
 	}
-	var rows [2]*result.Row
+	var rows [2]*measured.Row
 	f.variant = c.args[1]
 	for i, w := range []string{first, second} {
 		f.workload = w

@@ -12,29 +12,30 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 )
 
 // sampleRun is a run with made-up figures: epoch takes a third of the time of rwmutex
 // where others are open, the same where none are, and sharded is in doubt.
-func sampleRun(command ...string) result.Run {
-	r := result.Run{
+func sampleRun(command ...string) measured.Run {
+	r := measured.Run{
 		Xbench: "v0.1.0", Command: append([]string{"xbench", "run"}, command...), Seed: 7,
 		Started: sample.Started, Env: sample.Machine,
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
-	add := func(workload, variant string, threads int, ns float64, corun float64, params ...result.Param) {
-		row := result.Row{
+	add := func(workload, variant string, threads int, ns float64, corun float64, params ...measured.Param) {
+		row := measured.Row{
 			Workload: workload, Variant: variant, Threads: threads, Pinned: true, GC: "ballast", Unit: "transaction",
 			Params: params, AllocsPerOp: 2, BytesPerOp: 2048,
-			Metrics: []result.Metric{{Name: "retained-B/op", Value: 12.5}},
-			Latencies: []result.Latency{{Op: "commit", Count: 1000, Max: 90_000,
-				Quantiles: []result.Quantile{{Q: 0.5, Nanoseconds: 40}, {Q: 0.99, Nanoseconds: 260}, {Q: 0.999, Nanoseconds: 1500}}}},
-			Responses: []result.Response{{Rate: 200_000, Requests: 100, Latency: result.Latency{Op: "request", Count: 100, Max: 5000,
-				Quantiles: []result.Quantile{{Q: 0.5, Nanoseconds: 800}}}}},
+			Metrics: []measured.Metric{{Name: "retained-B/op", Value: 12.5}},
+			Latencies: []measured.Latency{{Op: "commit", Count: 1000, Max: 90_000,
+				Quantiles: []measured.Quantile{{Q: 0.5, Nanoseconds: 40}, {Q: 0.99, Nanoseconds: 260}, {Q: 0.999, Nanoseconds: 1500}}}},
+			Responses: []measured.Response{{Rate: 200_000, Requests: 100, Latency: measured.Latency{Op: "request", Count: 100, Max: 5000,
+				Quantiles: []measured.Quantile{{Q: 0.5, Nanoseconds: 800}}}}},
 		}
 		for range 25 {
-			s := result.Slice{Seconds: 0.1, Contamination: result.Contamination{RunDelay: time.Millisecond, CoRun: corun}}
+			s := measured.Slice{Seconds: 0.1, Contamination: measured.Contamination{RunDelay: time.Millisecond, CoRun: corun}}
 			for range threads {
 				ops := int64(0.1e9 / ns * (1 + 0.02*rng.Float64()))
 				s.WorkerOps = append(s.WorkerOps, ops)
@@ -47,11 +48,11 @@ func sampleRun(command ...string) result.Run {
 		r.Rows = append(r.Rows, row)
 	}
 	for _, threads := range []int{1, 2} {
-		add(result.FetchAddPadded, result.Reference, threads, 5, 1)
-		add(result.FetchAdd, result.Reference, threads, 20, 1)
-		add(result.EmptyLoop, result.Reference, threads, 1, 1)
+		add(measured.FetchAddPadded, measured.Reference, threads, 5, 1)
+		add(measured.FetchAdd, measured.Reference, threads, 20, 1)
+		add(measured.EmptyLoop, measured.Reference, threads, 1, 1)
 		if threads == 2 {
-			add(result.PingPong, result.Reference, threads, 80, 1)
+			add(measured.PingPong, measured.Reference, threads, 80, 1)
 		}
 		for _, v := range []struct {
 			name        string
@@ -59,7 +60,7 @@ func sampleRun(command ...string) result.Run {
 			corun       float64
 		}{{"rwmutex", 50, 900, 1}, {"sharded", 60, 800, 0.4}, {"epoch", 50, 300, 1}} {
 			add("txn", v.name, threads, v.idle, v.corun)
-			add("txn-snapshot", v.name, threads, v.ns256, v.corun, result.Param{Key: "active", Value: "256"})
+			add("txn-snapshot", v.name, threads, v.ns256, v.corun, measured.Param{Key: "active", Value: "256"})
 		}
 	}
 	return r

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -25,7 +25,7 @@ func TestCurveKeys(t *testing.T) {
 	run := scorecardtest.Run(scorecardtest.Three()...)
 	for work, gain := range map[string]float64{"0": 2.5, "20us": 1.25} {
 		for variant, speed := range map[string]float64{"rwmutex": 1, "epoch": gain, "sharded": 1.1} {
-			run.Work = append(run.Work, scorecardtest.Row(variant, "ycsb-a", 2, 9, speed, result.Param{Key: "work", Value: work}))
+			run.Work = append(run.Work, scorecardtest.Row(variant, "ycsb-a", 2, 9, speed, measured.Param{Key: "work", Value: work}))
 		}
 	}
 	e := &engine{store: &store{files: []*file{{step: match(run.Command), run: run}}}}

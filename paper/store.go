@@ -15,6 +15,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/atomicfile"
+	"xidlab/internal/measured"
 	ranking "xidlab/internal/verdict"
 )
 
@@ -31,7 +32,7 @@ type file struct {
 	result.Origin
 	path     string // with the folder, by slashes
 	step     *step
-	run      *result.Run
+	run      *measured.Run
 	evidence *evidence.File
 	lines    []benchmarkLine
 	card     *ranking.Verdict // of run, once it was needed

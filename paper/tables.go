@@ -10,8 +10,8 @@ import (
 
 	"xidlab/harness/costs"
 	"xidlab/harness/report"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 )
 
@@ -56,19 +56,19 @@ func distinct[T any, K comparable](list []T, key func(T) K) (keys []K) {
 }
 
 // workloadsOf returns the workloads of a run, with their parameters, in its order.
-func workloadsOf(run *result.Run) []string {
-	return distinct(run.Measured(), (*result.Row).FullName)
+func workloadsOf(run *measured.Run) []string {
+	return distinct(run.Measured(), (*measured.Row).FullName)
 }
 
 // threadsOf returns the numbers of threads of a run, ascending.
-func threadsOf(run *result.Run) []int {
-	list := distinct(run.Measured(), func(r *result.Row) int { return r.Threads })
+func threadsOf(run *measured.Run) []int {
+	list := distinct(run.Measured(), func(r *measured.Row) int { return r.Threads })
 	slices.Sort(list)
 	return list
 }
 
 // variantsOf returns those of the variants that a run has, in their order.
-func variantsOf(run *result.Run) (list []string) {
+func variantsOf(run *measured.Run) (list []string) {
 	for _, v := range variants.All {
 		if slices.Contains(run.Variants(), v.Name) {
 			list = append(list, v.Name)
@@ -173,7 +173,7 @@ func ssiTable(out *cells, f *file, _ *call, _ style) grid {
 		}
 		g.head = append(g.head, keys+": failures", "false positives", "avoidable")
 		for i := range rows {
-			variant, prefix := result.Baseline, every
+			variant, prefix := measured.Baseline, every
 			if i > 0 {
 				variant, prefix = variants[i-1], ""
 			}

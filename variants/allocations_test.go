@@ -62,7 +62,12 @@ func TestThrift(t *testing.T) {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	}
 	for _, v := range thrifts {
-		for _, load := range costs.Loads() {
+		for _, name := range costs.Workloads() {
+			found, err := workload.Find(name)
+			if err != nil || len(found) != 1 {
+				t.Fatalf("%s: %v, %v", name, found, err)
+			}
+			load := found[0]
 			for workers := 1; workers <= 2; workers++ {
 				if workers > 1 && load.Name() == "serializable" {
 					continue // what overlaps with a thread that is put off the CPU is remembered, whatever that takes

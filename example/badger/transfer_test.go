@@ -4,7 +4,6 @@ package badger
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -19,8 +18,9 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"golang.org/x/perf/benchmath"
+
 	"xidlab/harness/result"
-	"xidlab/harness/stats"
 )
 
 // The method of the prediction was chosen on the first four mixes, which are YCSB A and B. The others test it.
@@ -74,16 +74,16 @@ func BenchmarkTransfer(b *testing.B) {
 	fmt.Fprintln(w, "workload\tover Badger's oracle\tover the example\twork\tpredicted\tpredicted/real\t"+
 		"not rescaled\twithout work\tCPU time, store/Badger\tconflicts in the store\tbusy CPUs in Badger")
 	worst, means := 1.0, slices.Repeat([]float64{1}, len(trials[0].cpu)) // the geometric mean of each round
-	var gains []stats.Summary
+	var gains []summary
 	for _, t := range trials {
 		overOwn, real := ratio(t.real[pipelined], t.real[own]), ratio(t.real[pipelined], t.real[watermarks])
 		gains = append(gains, overOwn)
 		last, cpu := t.settled()
-		work, bare, predicted := last.work, stats.Summarize(t.runs[0].gains), stats.Summarize(last.gains)
-		miss := predicted.Median / real.Median
+		work, bare, predicted := last.work, summarize(t.runs[0].gains), summarize(last.gains)
+		miss := predicted.Center / real.Center
 		fmt.Fprintf(w, "%s\t%s\t%s\t%v\t%s\t%.2f\t%.2f\t%.1f\t%.2f\t%.0f %%\t%.0f %%\n",
-			t.name(), text(overOwn), text(real), work, text(predicted), miss, stats.Summarize(t.runs[1].gains).Median,
-			bare.Median, cpu, last.conflicts, 100*stats.Summarize(t.busy).Median)
+			t.name(), text(overOwn), text(real), work, text(predicted), miss, summarize(t.runs[1].gains).Center,
+			bare.Center, cpu, last.conflicts, 100*summarize(t.busy).Center)
 		if math.Abs(math.Log(miss)) > math.Abs(math.Log(worst)) {
 			worst = miss
 		}
@@ -96,16 +96,16 @@ func BenchmarkTransfer(b *testing.B) {
 		printRatio(b, "bare/"+t.name(), bare)
 		fmt.Printf("%s/work/%s 1 %g sec\n", b.Name(), t.name(), work.Seconds())
 	}
-	mean := stats.Summarize(means)
+	mean := summarize(means)
 	printRatio(b, "mean", mean)
-	slices.SortFunc(gains, func(a, b stats.Summary) int { return cmp.Compare(a.Median, b.Median) })
+	slices.SortFunc(gains, func(a, b summary) int { return cmp.Compare(a.Center, b.Center) })
 	printRatio(b, "least", gains[0])
 	printRatio(b, "most", gains[len(gains)-1])
 	if err := w.Flush(); err != nil {
 		b.Fatal(err)
 	}
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(mean.Median, "pipeline/oracle")
+	b.ReportMetric(mean.Center, "pipeline/oracle")
 	b.ReportMetric(worst, "worst-predicted/real")
 }
 
@@ -146,7 +146,7 @@ type step struct {
 // rescale takes the manual's next step. The first run has no work, and the second has the difference between the CPU
 // times of a commit. Each further one multiplies the work by their ratio.
 func (t *trial) rescale(b *testing.B) {
-	real := stats.Summarize(t.cpu[max(len(t.cpu)-3, 0):]).Median
+	real := summarize(t.cpu[max(len(t.cpu)-3, 0):]).Center
 	run := func(seconds float64) {
 		s := lab(b, t.name(), time.Duration(seconds*1e9).Round(100*time.Nanosecond))
 		s.real = real
@@ -168,8 +168,8 @@ func (t *trial) settled() (pooled step, cpu float64) {
 		pooled.gains, pooled.conflicts = append(pooled.gains, s.gains...), s.conflicts
 		works, ratios = append(works, float64(s.work)), append(ratios, s.cpu/s.real)
 	}
-	pooled.work = time.Duration(stats.Summarize(works).Median)
-	return pooled, stats.Summarize(ratios).Median
+	pooled.work = time.Duration(summarize(works).Center)
+	return pooled, summarize(ratios).Center
 }
 
 // lab returns what xbench measures on a workload with so much work.
@@ -181,28 +181,27 @@ func lab(b *testing.B, workload string, work time.Duration) step {
 	var log strings.Builder
 	cmd.Stderr = &log
 	out, err := cmd.Output()
-	var r result.Run
-	if err := cmp.Or(err, json.Unmarshal(out, &r)); err != nil {
+	r, unread := result.Decode("the output", out)
+	if err := cmp.Or(err, unread); err != nil {
 		b.Fatalf("%v: %v\n%s", cmd, err, &log)
 	}
-	row := func(variant string) *result.Row {
-		return &r.Rows[slices.IndexFunc(r.Rows, func(row result.Row) bool { return row.Variant == variant })]
-	}
-	rates := func(variant string) (rates []float64) {
-		for _, s := range row(variant).Slices {
-			rates = append(rates, s.Rate())
+	rates, own := map[string][]float64{}, 0
+	for i, row := range r.Rows {
+		for _, s := range row.Slices {
+			rates[row.Variant] = append(rates[row.Variant], s.Rate())
 		}
-		return rates
+		if row.Variant == "badger" {
+			own = i
+		}
 	}
-	ns, ok := row("badger").Metric("cpu-ns/op")
+	ns, ok := r.Rows[own].Metric("cpu-ns/op")
 	if !ok {
 		b.Fatalf("%v has measured no CPU time", cmd)
 	}
-	conflicts, _ := row("badger").Metric("write-conflicts-percent")
-	return step{work: work, gains: paired(rates("pipeline"), rates("badger")), cpu: ns / 1e9, conflicts: conflicts}
+	conflicts, _ := r.Rows[own].Metric("write-conflicts-percent")
+	return step{work: work, gains: paired(rates["pipeline"], rates["badger"]), cpu: ns / 1e9, conflicts: conflicts}
 }
 
-// ratio summarizes the ratios of paired samples.
 // cpuTime returns what this process has used so far.
 func cpuTime(b *testing.B) time.Duration {
 	var used syscall.Rusage
@@ -212,7 +211,19 @@ func cpuTime(b *testing.B) time.Duration {
 	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
 }
 
-func ratio(a, b []float64) stats.Summary { return stats.Summarize(paired(a, b)) }
+// A summary is the median of N values, with its 95 % interval unless there is a warning.
+type summary struct {
+	benchmath.Summary
+	N int
+}
+
+func summarize(values []float64) summary {
+	sample := benchmath.NewSample(slices.Clone(values), &benchmath.DefaultThresholds)
+	return summary{benchmath.AssumeNothing.Summary(sample, 0.95), len(values)}
+}
+
+// ratio summarizes the ratios of paired samples.
+func ratio(a, b []float64) summary { return summarize(paired(a, b)) }
 
 func paired(a, b []float64) []float64 {
 	ratios := make([]float64, len(a))
@@ -223,17 +234,17 @@ func paired(a, b []float64) []float64 {
 }
 
 // printRatio writes a median and its 95 % interval as a line of the Go benchmark format, which go run ./paper reads.
-func printRatio(b *testing.B, name string, s stats.Summary) {
-	fmt.Printf("%s/%s %d %.4f ratio", b.Name(), name, s.N, s.Median)
-	if !s.Short() {
+func printRatio(b *testing.B, name string, s summary) {
+	fmt.Printf("%s/%s %d %.4f ratio", b.Name(), name, s.N, s.Center)
+	if s.Warnings == nil {
 		fmt.Printf(" %.4f low %.4f high", s.Lo, s.Hi)
 	}
 	fmt.Println()
 }
 
-func text(s stats.Summary) string {
-	if s.Short() {
-		return fmt.Sprintf("%.2f (too few samples)", s.Median)
+func text(s summary) string {
+	if s.Warnings != nil {
+		return fmt.Sprintf("%.2f (too few samples)", s.Center)
 	}
-	return fmt.Sprintf("%.2f (%.2f to %.2f)", s.Median, s.Lo, s.Hi)
+	return fmt.Sprintf("%.2f (%.2f to %.2f)", s.Center, s.Lo, s.Hi)
 }

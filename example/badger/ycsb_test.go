@@ -3,6 +3,7 @@ package badger
 import (
 	"errors"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"runtime"
 	"sync"
@@ -10,7 +11,7 @@ import (
 
 	badgerdb "github.com/dgraph-io/badger/v4"
 
-	"xidlab/harness/internal/levels"
+	"gonum.org/v1/gonum/stat/distuv"
 )
 
 // A mix is a YCSB workload, as xbench runs it on its own store.
@@ -33,10 +34,14 @@ type operation struct {
 // draw returns one transaction for each row.
 func (x mix) draw() []operation {
 	rng := rand.New(rand.NewPCG(0, 0))
-	zipf, scattered := levels.NewZipf(x.rows, x.skew), rng.Perm(x.rows)
+	weights, scattered := make([]float64, x.rows), rng.Perm(x.rows)
+	for i := range weights { // Zipf's law; that of math/rand needs a skew above 1
+		weights[i] = math.Pow(float64(i+1), -x.skew)
+	}
+	zipf := distuv.NewCategorical(weights, rng)
 	ops := make([]operation, x.ops*x.rows)
 	for i := range ops {
-		ops[i] = operation{scattered[zipf.Draw(rng)], rng.IntN(100) >= x.reads}
+		ops[i] = operation{scattered[int(zipf.Rand())], rng.IntN(100) >= x.reads}
 	}
 	return ops
 }

@@ -10,16 +10,16 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // Options specify how to compare. The zero value is not usable; see [DefaultOptions].
 type Options struct {
 	Confidence float64        // joint confidence of all intervals, between 0 and 1
 	Margin     float64        // the largest relative difference at which the sides count as the same; must be above 0
-	Rows       *regexp.Regexp // selects benchmark cases by [result.Row.Name]; nil: all
+	Rows       *regexp.Regexp // selects benchmark cases by [measured.Row.Name]; nil: all
 	Across     bool           // allows runs from different machines; only their ratios to the baseline are then compared
 	Disturbed  bool           // includes samples affected by external load
 }
@@ -113,15 +113,15 @@ var ErrNothing = errors.New("nothing to compare")
 var ErrMachines = errors.New("measured on different machines")
 
 // Variants compares the variants a and b of one run on each benchmark case, using paired samples.
-func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
+func Variants(r *measured.Run, a, b string, o Options) (*Comparison, error) {
 	for _, v := range []string{a, b} {
-		if !slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Variant == v && len(row.Slices) > 0 }) {
+		if !slices.ContainsFunc(r.Rows, func(row measured.Row) bool { return row.Variant == v && len(row.Slices) > 0 }) {
 			return nil, fmt.Errorf("%w: the run has no results for %s; it has %s", ErrNothing, v, cmp.Or(format.First(r.Variants(), 20), "none"))
 		}
 	}
 	c := newComparison(r, r, o)
 	c.A.Variant, c.B.Variant, c.Paired = a, b, true
-	rows := c.match(r, r, o, func(row *result.Row) string {
+	rows := c.match(r, r, o, func(row *measured.Row) string {
 		if row.Variant == a || row.Variant == b {
 			return without(row)
 		}
@@ -144,21 +144,21 @@ func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 
 // Runs compares two runs, case by case. The error wraps [ErrMachines] if their machines differ and
 // o does not permit that.
-func Runs(a, b *result.Run, o Options) (*Comparison, error) {
+func Runs(a, b *measured.Run, o Options) (*Comparison, error) {
 	c := newComparison(a, b, o)
 	if a.Env.Differences(b.Env) != nil {
 		if !o.Across {
 			return nil, fmt.Errorf("%w: %s", ErrMachines, difference(a.Env, b.Env))
 		}
 		c.Relative = true
-		c.Warnings = append(c.Warnings, fmt.Sprintf("Different machines: only ratios to %s are compared, and a difference may come from the machines: %s.", result.Baseline, difference(a.Env, b.Env)))
+		c.Warnings = append(c.Warnings, fmt.Sprintf("Different machines: only ratios to %s are compared, and a difference may come from the machines: %s.", measured.Baseline, difference(a.Env, b.Env)))
 	}
 	if !c.Relative && a.Procs() != b.Procs() {
 		c.Warnings = append(c.Warnings, fmt.Sprintf("GOMAXPROCS was %d in A and %d in B, which affects the Go GC "+
 			"and the managers' sizes.", a.Procs(), b.Procs()))
 	}
-	rows := c.match(a, b, o, func(row *result.Row) string {
-		if row.Variant == result.Reference || c.Relative && row.Variant == result.Baseline {
+	rows := c.match(a, b, o, func(row *measured.Row) string {
+		if row.Variant == measured.Reference || c.Relative && row.Variant == measured.Baseline {
 			return ""
 		}
 		return row.Name()
@@ -209,22 +209,22 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 	return c, nil
 }
 
-func newComparison(a, b *result.Run, o Options) *Comparison {
-	side := func(r *result.Run) Side {
+func newComparison(a, b *measured.Run, o Options) *Comparison {
+	side := func(r *measured.Run) Side {
 		return Side{Machine: r.Env.Fingerprint(), Started: r.Started, Partial: r.Partial}
 	}
 	return &Comparison{A: side(a), B: side(b), Confidence: o.Confidence, Margin: o.Margin}
 }
 
 // A matched is a row and its counterpart.
-type matched struct{ a, b *result.Row }
+type matched struct{ a, b *measured.Row }
 
 // match finds the rows that have slices on both sides, in the order of a's; of a
 // variant if one is named. key is equal for counterparts, and empty for what is not
 // compared. What has no counterpart is noted.
-func (c *Comparison) match(a, b *result.Run, o Options, key func(*result.Row) string, variantA, variantB string) (rows []matched) {
-	index := func(r *result.Run, variant string) (map[string]*result.Row, []string) {
-		of, names := map[string]*result.Row{}, []string(nil)
+func (c *Comparison) match(a, b *measured.Run, o Options, key func(*measured.Row) string, variantA, variantB string) (rows []matched) {
+	index := func(r *measured.Run, variant string) (map[string]*measured.Row, []string) {
+		of, names := map[string]*measured.Row{}, []string(nil)
 		for i := range r.Rows {
 			row := &r.Rows[i]
 			k := key(row)
@@ -257,7 +257,7 @@ func (l *Line) requireEqualWork(m matched) {
 	if lacks := append(m.a.Lacks(m.b), m.b.Lacks(m.a)...); len(lacks) > 0 {
 		l.Verdict, l.Why = Undecided, "one side skips part of the work for lack of "+format.List(lacks, "and")
 	}
-	if slices.ContainsFunc(slices.Concat(m.a.Slices, m.b.Slices), func(s result.Slice) bool { return s.Capped }) {
+	if slices.ContainsFunc(slices.Concat(m.a.Slices, m.b.Slices), func(s measured.Slice) bool { return s.Capped }) {
 		l.Verdict, l.Why = Undecided, "the memory cap ended samples early: shorten hold, or raise -memory-cap"
 	}
 }
@@ -270,7 +270,7 @@ func (o Options) among() string {
 	return fmt.Sprintf(" that matches -row %q; leave -row out to see all", o.Rows)
 }
 
-func newLine(a, b *result.Row) Line {
+func newLine(a, b *measured.Row) Line {
 	return Line{
 		Workload: a.FullName(), Variant: a.Variant, Threads: a.Threads, Mode: a.Mode(),
 		AllocsA: a.AllocsPerOp, AllocsB: b.AllocsPerOp,
@@ -318,7 +318,7 @@ func (c *Comparison) Complete() bool {
 	return c.Count(Undecided) == 0 && len(c.OnlyA)+len(c.OnlyB)+len(c.Problems) == 0
 }
 
-func (c *Comparison) warn(runs ...*result.Run) {
+func (c *Comparison) warn(runs ...*measured.Run) {
 	variants := []string{c.A.Variant, c.B.Variant}
 	for _, l := range c.Lines {
 		variants = append(variants, l.Variant)
@@ -364,9 +364,9 @@ func (c *Comparison) warnDependent() {
 }
 
 // requireEqualCPUs withdraws the verdict of a case that lacked CPUs in one run, and had more in the other.
-func (l *Line) requireEqualCPUs(row *result.Row, a, b int) {
+func (l *Line) requireEqualCPUs(row *measured.Row, a, b int) {
 	busy := row.Threads
-	if row.Facts.Kind == result.KindStore {
+	if row.Facts.Kind == measured.KindStore {
 		busy++ // the vacuum
 	}
 	if a != b && busy > min(a, b) {

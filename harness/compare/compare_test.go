@@ -13,16 +13,16 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
 // row makes a row whose slices have those nanoseconds per op.
-func row(workload, variant string, threads int, ns ...float64) result.Row {
-	r := result.Row{Workload: workload, Variant: variant, Threads: threads, Pinned: true, GC: "off"}
+func row(workload, variant string, threads int, ns ...float64) measured.Row {
+	r := measured.Row{Workload: workload, Variant: variant, Threads: threads, Pinned: true, GC: "off"}
 	for _, x := range ns {
 		const each = 1_000_000
-		s := result.Slice{Seconds: x * each / 1e9, Ops: int64(threads * each), Contamination: result.Contamination{CoRun: 1}}
+		s := measured.Slice{Seconds: x * each / 1e9, Ops: int64(threads * each), Contamination: measured.Contamination{CoRun: 1}}
 		for range threads {
 			s.WorkerOps = append(s.WorkerOps, each)
 		}
@@ -32,15 +32,15 @@ func row(workload, variant string, threads int, ns ...float64) result.Row {
 }
 
 // spoilt marks slices as disturbed.
-func spoilt(r result.Row, slices ...int) result.Row {
+func spoilt(r measured.Row, slices ...int) measured.Row {
 	for _, i := range slices {
 		r.Slices[i].Contamination.Moved = true
 	}
 	return r
 }
 
-func run(rows ...result.Row) *result.Run {
-	return &result.Run{Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Rows: rows, Env: evidence.Env{CPU: "x", Online: "0-1", Allowed: "0-1"}}
+func run(rows ...measured.Row) *measured.Run {
+	return &measured.Run{Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Rows: rows, Env: evidence.Env{CPU: "x", Online: "0-1", Allowed: "0-1"}}
 }
 
 // times returns a slow drift of the machine, times a factor.
@@ -53,13 +53,13 @@ func times(factor float64, n int) (ns []float64) {
 
 func TestVariants(t *testing.T) {
 	r := run(
-		row(result.FetchAdd, result.Reference, 1, 5, 5),
+		row(measured.FetchAdd, measured.Reference, 1, 5, 5),
 		row("w", "old", 1, times(1, 10)...), row("w", "new", 1, times(1.2, 10)...),
 		row("w", "old", 2, times(1, 10)...), row("w", "new", 2, times(0.5, 10)...),
 		row("v", "old", 1, times(1, 10)...), row("v", "new", 1, times(1.01, 10)...),
 		spoilt(row("u", "old", 1, times(1, 10)...), 3, 4), spoilt(row("u", "new", 1, times(2, 10)...), 4, 5, 6),
 		row("alone", "new", 1, 7), row("w", "third", 1, times(9, 10)...),
-		result.Row{Workload: "empty", Variant: "old", Threads: 1},
+		measured.Row{Workload: "empty", Variant: "old", Threads: 1},
 	)
 	c, err := Variants(r, "old", "new", DefaultOptions())
 	if err != nil {
@@ -111,11 +111,11 @@ func TestRuns(t *testing.T) {
 		return ns
 	}
 	a := run(
-		row(result.FetchAdd, result.Reference, 1, steady(5)...), row(result.FetchAdd, result.Reference, 2, steady(50)...),
+		row(measured.FetchAdd, measured.Reference, 1, steady(5)...), row(measured.FetchAdd, measured.Reference, 2, steady(50)...),
 		row("w", "v", 1, steady(100)...), row("w", "v", 2, steady(100)...), row("w", "u", 1, steady(100)...), row("few", "v", 1, 100, 100), row("gone", "v", 1, 100),
 	)
 	b := run(
-		row(result.FetchAdd, result.Reference, 1, steady(5)...), row(result.FetchAdd, result.Reference, 2, steady(100)...), // two threads: twice as slow
+		row(measured.FetchAdd, measured.Reference, 1, steady(5)...), row(measured.FetchAdd, measured.Reference, 2, steady(100)...), // two threads: twice as slow
 		row("w", "v", 1, steady(150)...), row("w", "v", 2, steady(150)...), row("w", "u", 1, steady(101)...), row("few", "v", 1, 50, 50),
 	)
 	b.Partial = true
@@ -168,7 +168,7 @@ func TestNeverTogether(t *testing.T) {
 // TestNoReference: where no reference row is in both runs, as when one was
 // interrupted early, nothing tells what the machine did in between.
 func TestNoReference(t *testing.T) {
-	a := run(row(result.FetchAdd, result.Reference, 1, 5, 5, 5), row("w", "v", 1, times(1, 20)...))
+	a := run(row(measured.FetchAdd, measured.Reference, 1, 5, 5, 5), row("w", "v", 1, times(1, 20)...))
 	b := run(row("w", "v", 1, times(2, 20)...))
 	b.Partial = true
 	c, err := Runs(a, b, DefaultOptions())
@@ -184,8 +184,8 @@ func TestNoReference(t *testing.T) {
 }
 
 func TestAcross(t *testing.T) {
-	a := run(row("w", result.Baseline, 1, times(1, 12)...), row("w", "v", 1, times(0.5, 12)...), row("x", "v", 1, times(1, 12)...))
-	b := run(row("w", result.Baseline, 1, times(10, 12)...), row("w", "v", 1, times(8, 12)...), row("x", "v", 1, times(1, 12)...))
+	a := run(row("w", measured.Baseline, 1, times(1, 12)...), row("w", "v", 1, times(0.5, 12)...), row("x", "v", 1, times(1, 12)...))
+	b := run(row("w", measured.Baseline, 1, times(10, 12)...), row("w", "v", 1, times(8, 12)...), row("x", "v", 1, times(1, 12)...))
 	b.Env.Governor, b.Env.CPU = "performance", "y"
 	if _, err := Runs(a, b, DefaultOptions()); !errors.Is(err, ErrMachines) || !strings.Contains(err.Error(), "cpu: x, y, governor: , performance") {
 		t.Errorf("two machines, not asked for: %v", err)
@@ -221,7 +221,7 @@ func TestAcross(t *testing.T) {
 func TestNoDifference(t *testing.T) {
 	const seed, runs, rows, slices = 11, 100, 6, 14
 	rng := rand.New(rand.NewPCG(seed, 0))
-	measure := func() *result.Run {
+	measure := func() *measured.Run {
 		ns := make([][]float64, 2*rows+1)
 		drift := 0.2 * rng.NormFloat64()
 		for range slices { // a round, in which the machine is about the same
@@ -230,7 +230,7 @@ func TestNoDifference(t *testing.T) {
 				ns[k] = append(ns[k], 100*math.Exp(drift+0.02*rng.NormFloat64()))
 			}
 		}
-		r := run(row(result.FetchAdd, result.Reference, 1, ns[2*rows]...))
+		r := run(row(measured.FetchAdd, measured.Reference, 1, ns[2*rows]...))
 		for k := range rows {
 			name := "w" + string(rune('a'+k))
 			r.Rows = append(r.Rows, row(name, "old", 1, ns[2*k]...), row(name, "new", 1, ns[2*k+1]...))

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // Pairs are slices of two rows that were measured next to one another.
@@ -20,7 +20,7 @@ type pairs struct {
 
 // pairUp pairs the slices of rows that differ in the variant only: slice i of each
 // is of round i. An interrupted run may lack the last of one.
-func pairUp(r *result.Run, a, b *result.Row, o Options) (p pairs) {
+func pairUp(r *measured.Run, a, b *measured.Row, o Options) (p pairs) {
 	for i := range min(len(a.Slices), len(b.Slices)) {
 		x, y := a.Slices[i], b.Slices[i]
 		if !o.Disturbed && (r.Disturbed(a, x) || r.Disturbed(b, y)) {
@@ -46,9 +46,9 @@ func (l *Line) judgePairs(c *Comparison, p pairs) {
 
 // samples returns the times per op of a row's undisturbed slices, or, between
 // machines, their ratios to those of the baseline.
-func (c *Comparison) samples(r *result.Run, row *result.Row, o Options) (values []float64) {
+func (c *Comparison) samples(r *measured.Run, row *measured.Row, o Options) (values []float64) {
 	if c.Relative {
-		plain := result.Run{Rows: r.Rows} // the two runs may have named different baselines
+		plain := measured.Run{Rows: r.Rows} // the two runs may have named different baselines
 		if base := plain.BaselineOf(row); base != nil {
 			return pairUp(r, base, row, o).ratios
 		}
@@ -66,12 +66,12 @@ func (c *Comparison) samples(r *result.Run, row *result.Row, o Options) (values 
 // as many threads as row became slower from a to b. (Of others, if none has as many:
 // that of one thread says something too.) It is unknown, and not found, if there is
 // none in both runs.
-func moved(a, b *result.Run, row *result.Row) (least, most float64, found bool) {
+func moved(a, b *measured.Run, row *measured.Row) (least, most float64, found bool) {
 	least, most = 1, 1
 	for _, sameThreads := range []bool{true, false} {
 		for i := range a.Rows {
 			x := &a.Rows[i]
-			if x.Variant != result.Reference || len(x.Slices) == 0 || sameThreads && x.Threads != row.Threads {
+			if x.Variant != measured.Reference || len(x.Slices) == 0 || sameThreads && x.Threads != row.Threads {
 				continue
 			}
 			for k := range b.Rows {
@@ -88,7 +88,7 @@ func moved(a, b *result.Run, row *result.Row) (least, most float64, found bool) 
 	return least, most, found
 }
 
-func median(row *result.Row) float64 {
+func median(row *measured.Row) float64 {
 	var values []float64
 	for _, s := range row.Slices {
 		values = append(values, s.NsPerOp())
@@ -115,7 +115,7 @@ func worse(a, b *float64) *float64 {
 }
 
 // without is the name of a row less its variant.
-func without(row *result.Row) string {
+func without(row *measured.Row) string {
 	r := *row
 	r.Variant = ""
 	return strings.Replace(r.Name(), "/variant=", "", 1)

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // mostUndecided is the most undecided cases that a table lists. More would bury the decided ones.
@@ -46,7 +46,7 @@ func Write(w io.Writer, c *Comparison) error {
 	}
 	unit := " ns/op"
 	if c.Relative {
-		unit = " ÷" + result.Baseline
+		unit = " ÷" + measured.Baseline
 	}
 	for _, mode := range modes {
 		t := format.Table{Align: string(align)}
@@ -76,7 +76,7 @@ func Write(w io.Writer, c *Comparison) error {
 	writeTotals(&b, c, whys)
 	what, sample := "a worker's time per op, median over samples", "samples"
 	if c.Relative {
-		what = "time per op relative to " + result.Baseline + " on the same machine, median over pairs of samples"
+		what = "time per op relative to " + measured.Baseline + " on the same machine, median over pairs of samples"
 	}
 	if c.Paired {
 		sample = "pairs of adjacent samples"

@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
 // onEightCPUs returns a run with these thread counts of each workload.
-func onEightCPUs(procs int, counts map[string][]int) *result.Run {
-	r := &result.Run{Env: evidence.Env{Allowed: "0-7", GOMAXPROCS: 8}, Stages: result.Stages{Facts: result.RunFacts{Procs: procs}}}
+func onEightCPUs(procs int, counts map[string][]int) *measured.Run {
+	r := &measured.Run{Env: evidence.Env{Allowed: "0-7", GOMAXPROCS: 8}, Stages: measured.Stages{Facts: measured.RunFacts{Procs: procs}}}
 	for workload, list := range counts {
 		for _, threads := range list {
 			r.Rows = append(r.Rows, scorecardtest.Row("epoch", workload, threads, 3, 1))
@@ -47,7 +47,7 @@ func TestFewerCPUsAreNoSlowdown(t *testing.T) {
 func TestCappedSamplesGetNoVerdict(t *testing.T) {
 	for side := range 2 {
 		counts := map[string][]int{"ycsb-a": {2}}
-		runs := [...]*result.Run{onEightCPUs(8, counts), onEightCPUs(8, counts)}
+		runs := [...]*measured.Run{onEightCPUs(8, counts), onEightCPUs(8, counts)}
 		row := runs[side].Measured()[0]
 		row.Slices[0].Capped = true
 		c, err := Runs(runs[0], runs[1], Options{Confidence: 0.95})

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"xidlab/harness/workload"
 )
 
 // A Bound is a performance target: the most that an operation should cost, as a sum of multiples of
@@ -141,21 +139,14 @@ func aimsOf(variant string) (lines []aim) {
 // Variants returns the names of the variants that have performance targets.
 func Variants() []string { return []string{blocks, ordered, recycled} }
 
-// Loads returns the workloads that the cost table needs, each once.
-func Loads() (loads []workload.Load) {
-	var names []string
+// Workloads names the workloads that the cost table needs.
+func Workloads() (names []string) {
 	for _, l := range aims() {
-		if slices.Contains(names, l.load) {
-			continue
+		if !slices.Contains(names, l.load) {
+			names = append(names, l.load)
 		}
-		names = append(names, l.load)
-		found, err := workload.Find(l.load)
-		if err != nil {
-			panic(err) // the table and the workloads are one program
-		}
-		loads = append(loads, found[0])
 	}
-	return loads
+	return names
 }
 
 // Threads returns the thread counts of the cost table that can be measured on the given number of

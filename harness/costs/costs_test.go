@@ -8,26 +8,26 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 )
 
 // made is a run with made-up figures.
-type made struct{ *result.Run }
+type made struct{ *measured.Run }
 
 // calm is what a slice that nothing disturbed looks like.
-var calm = result.Contamination{CoRun: 0.99}
+var calm = measured.Contamination{CoRun: 0.99}
 
 // put adds a row with a slice of each of the figures, in nanoseconds per op of
 // each worker.
-func (m made) put(variant, load string, threads int, ns ...float64) *result.Row {
+func (m made) put(variant, load string, threads int, ns ...float64) *measured.Row {
 	name, params, _ := strings.Cut(load, "/")
-	row := result.Row{Variant: variant, Workload: name, Threads: threads}
+	row := measured.Row{Variant: variant, Workload: name, Threads: threads}
 	if key, value, ok := strings.Cut(params, "="); ok {
-		row.Params = []result.Param{{Key: key, Value: value}}
+		row.Params = []measured.Param{{Key: key, Value: value}}
 	}
 	for _, x := range ns {
-		s := result.Slice{Seconds: x * 1e-5, Contamination: calm}
+		s := measured.Slice{Seconds: x * 1e-5, Contamination: calm}
 		for range threads {
 			s.WorkerOps = append(s.WorkerOps, 1e4)
 			s.Ops += 1e4
@@ -40,13 +40,13 @@ func (m made) put(variant, load string, threads int, ns ...float64) *result.Row 
 
 // machine is a run with the rows of a machine with F1 = 4, C = 2, R = 0.75 and L = 100.
 func machineOf(rounds int) made {
-	m := made{new(result.Run)}
-	m.put(result.Reference, result.FetchAddPadded, 1, times(rounds, 4)...)
-	m.put(result.Reference, result.FetchAdd, 2, times(rounds, 12)...)
-	m.put(result.Reference, result.PingPong, 2, times(rounds, 100)...)
-	m.put(result.Reference, result.InterfaceCall, 1, times(rounds, 2)...)
-	m.put(result.Reference, result.LoadCompare, 1, times(rounds, 0.75)...)
-	m.put(result.Reference, result.EmptyLoop, 1, times(rounds, 0.5)...)
+	m := made{new(measured.Run)}
+	m.put(measured.Reference, measured.FetchAddPadded, 1, times(rounds, 4)...)
+	m.put(measured.Reference, measured.FetchAdd, 2, times(rounds, 12)...)
+	m.put(measured.Reference, measured.PingPong, 2, times(rounds, 100)...)
+	m.put(measured.Reference, measured.InterfaceCall, 1, times(rounds, 2)...)
+	m.put(measured.Reference, measured.LoadCompare, 1, times(rounds, 0.75)...)
+	m.put(measured.Reference, measured.EmptyLoop, 1, times(rounds, 0.5)...)
 	return m
 }
 
@@ -121,9 +121,9 @@ func TestThresholds(t *testing.T) {
 // TestRoundsArePaired: a machine that is sometimes slow is so for the yardstick
 // too. The medians alone would say 10 / 4 of a fetch-add.
 func TestRoundsArePaired(t *testing.T) {
-	m := made{new(result.Run)}
-	m.put(result.Reference, result.FetchAddPadded, 1, 4, 4, 4, 8, 8)
-	m.put(result.Reference, result.InterfaceCall, 1, 2.5, 2.5, 2.5, 5, 5)
+	m := made{new(measured.Run)}
+	m.put(measured.Reference, measured.FetchAddPadded, 1, 4, 4, 4, 8, 8)
+	m.put(measured.Reference, measured.InterfaceCall, 1, 2.5, 2.5, 2.5, 5, 5)
 	m.put(blocks, "txn", 1, 20, 20, 41, 41, 41)
 	l := judged(t, m, "Begin, Commit", 1, 2)
 	if l.wants(t, "paired", Pass, ""); l.Multiple < 5.12 || l.Multiple > 5.13 {
@@ -151,16 +151,16 @@ func TestTheFirstWorkersFigure(t *testing.T) {
 func TestUnknown(t *testing.T) {
 	const op = "Begin, Snapshot, Commit, 0 active"
 	const load = "txn-snapshot/active=0"
-	waited := result.Contamination{CoRun: 0.8}
-	apart := result.Contamination{CoRun: 0.4}
+	waited := measured.Contamination{CoRun: 0.8}
+	apart := measured.Contamination{CoRun: 0.4}
 	// disturb marks the slices from the given one, and makes them absurd.
-	disturb := func(row *result.Row, from int, c result.Contamination) {
+	disturb := func(row *measured.Row, from int, c measured.Contamination) {
 		for i := from; i < len(row.Slices); i++ {
 			row.Slices[i].Contamination = c
 			row.Slices[i].Seconds *= 100
 		}
 	}
-	row := func(m made, variant, load string, threads int) *result.Row {
+	row := func(m made, variant, load string, threads int) *measured.Row {
 		return (judge{run: m.Run}).series(variant, load, threads, false).row
 	}
 	for _, c := range []struct {
@@ -178,21 +178,21 @@ func TestUnknown(t *testing.T) {
 		{"five calm ones are enough", 25, 2, func(m made) { disturb(row(m, blocks, load, 2), 5, waited) }, Pass, ""},
 		{"four are not", 25, 2, func(m made) { disturb(row(m, blocks, load, 2), 4, waited) }, Unknown, "only 4 of 25 repetitions were free of external load"},
 		{"the yardstick was disturbed", 25, 2, func(m made) {
-			disturb(row(m, result.Reference, result.FetchAddPadded, 1), 3, waited)
+			disturb(row(m, measured.Reference, measured.FetchAddPadded, 1), 3, waited)
 		}, Unknown, "only 3 of 25"},
 		{"by turns", 25, 2, func(m made) { disturb(row(m, blocks, load, 2), 2, apart) }, Unknown, "in 23 of 25 repetitions the threads may never have run at the same time"},
 		{"the ping-pong by turns", 25, 2, func(m made) {
-			disturb(row(m, result.Reference, result.PingPong, 2), 0, apart)
+			disturb(row(m, measured.Reference, measured.PingPong, 2), 0, apart)
 		}, Unknown, "in 25 of 25"},
 		{"a CPU was left", 5, 2, func(m made) { row(m, blocks, load, 2).Slices[0].Contamination.Moved = true }, Unknown, "only 4 of 5"},
 		{"no row", 25, 2, func(m made) { row(m, blocks, load, 2).Slices = nil }, Unknown, load + " with 2 threads was not measured"},
 		{"no yardstick", 25, 2, func(m made) {
-			row(m, result.Reference, result.FetchAddPadded, 1).Slices = nil
+			row(m, measured.Reference, measured.FetchAddPadded, 1).Slices = nil
 		}, Unknown, "F1 was not measured"},
 		{"stored without the call row", 25, 2, func(m made) {
-			row(m, result.Reference, result.InterfaceCall, 1).Slices = nil
+			row(m, measured.Reference, measured.InterfaceCall, 1).Slices = nil
 		}, Unknown, "C was not measured"},
-		{"no ping-pong", 25, 2, func(m made) { row(m, result.Reference, result.PingPong, 2).Slices = nil }, Unknown, "L was not measured"},
+		{"no ping-pong", 25, 2, func(m made) { row(m, measured.Reference, measured.PingPong, 2).Slices = nil }, Unknown, "L was not measured"},
 		{"interrupted", 25, 2, func(m made) {
 			r := row(m, blocks, load, 2)
 			r.Slices = r.Slices[:7]
@@ -267,9 +267,9 @@ func TestMemory(t *testing.T) {
 // TestWithoutAims: any variant may be shown.
 func TestWithoutAims(t *testing.T) {
 	m := machineOf(5)
-	for _, l := range Loads() {
+	for _, name := range Workloads() {
 		for _, n := range threads {
-			m.put("rwmutex", l.Name(), n, times(5, 100)...)
+			m.put("rwmutex", name, n, times(5, 100)...)
 		}
 	}
 	lines := Judge(m.Run, []string{"rwmutex"}, everything, 2)
@@ -314,8 +314,8 @@ func TestTheTable(t *testing.T) {
 		}
 	}
 	seen := map[string]bool{}
-	for _, l := range Loads() {
-		if seen[l.Name()] {
+	for _, name := range Workloads() {
+		if seen[name] {
 			t.Errorf("%s twice", l.Name())
 		}
 		seen[l.Name()] = true

@@ -3,8 +3,8 @@ package costs
 import (
 	"fmt"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -48,7 +48,7 @@ const memory = "bytes allocated, most of all lines"
 // Judge returns the lines of the cost table for the variants, computed from r. The argument cpus
 // is the number of CPUs that were available, and known tells which variants this build contains;
 // any other variant has no measurements.
-func Judge(r *result.Run, variants []string, known func(variant string) bool, cpus int) (lines []Line) {
+func Judge(r *measured.Run, variants []string, known func(variant string) bool, cpus int) (lines []Line) {
 	j := judge{r, cpus}
 	for _, v := range variants {
 		first := len(lines)
@@ -106,7 +106,7 @@ func memoryLines(of []Line) (lines []Line) {
 }
 
 type judge struct {
-	run  *result.Run
+	run  *measured.Run
 	cpus int
 }
 
@@ -122,7 +122,7 @@ func (j judge) line(l *Line, a aim, b Bound) {
 		return
 	}
 	l.Bytes = own.row.BytesPerOp
-	f1 := j.series(result.Reference, result.FetchAddPadded, 1, false)
+	f1 := j.series(measured.Reference, measured.FetchAddPadded, 1, false)
 	ns := stats.Summarize(own.values(own.undisturbed()))
 	l.NsPerOp, l.Spread = ns.Median, ns.Spread()
 	if f1 != nil {
@@ -139,9 +139,9 @@ func (j judge) line(l *Line, a aim, b Bound) {
 		what  string
 	}{
 		{b.F1, func() *series { return f1 }, "F1"},
-		{b.C, func() *series { return j.series(result.Reference, result.InterfaceCall, 1, false) }, "C"},
-		{b.R, func() *series { return j.series(result.Reference, result.LoadCompare, 1, false) }, "R"},
-		{b.L, func() *series { return j.series(result.Reference, result.PingPong, 2, false) }, "L"},
+		{b.C, func() *series { return j.series(measured.Reference, measured.InterfaceCall, 1, false) }, "C"},
+		{b.R, func() *series { return j.series(measured.Reference, measured.LoadCompare, 1, false) }, "R"},
+		{b.L, func() *series { return j.series(measured.Reference, measured.PingPong, 2, false) }, "L"},
 		{b.Alone, func() *series { return j.series(a.variant, a.load, 1, a.first) }, "the one-thread cost"},
 		{b.Idle, func() *series { return j.series(a.variant, a.idle, l.Threads, a.first) }, "the cost with no open transactions"},
 	} {
@@ -176,7 +176,7 @@ func (j judge) line(l *Line, a aim, b Bound) {
 
 // A series is a row as a figure a round.
 type series struct {
-	row   *result.Row
+	row   *measured.Row
 	first bool // the first worker's only
 }
 

@@ -7,15 +7,15 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
 // Write writes the machine's primitive costs and a block of lines for each variant, followed by the
 // reasons for unknown verdicts.
-func Write(w io.Writer, r *result.Run, lines []Line) error {
+func Write(w io.Writer, r *measured.Run, lines []Line) error {
 	var b strings.Builder
 	machine(&b, r)
 	var reasons []string
@@ -70,22 +70,22 @@ Repetitions affected by external load are left out.
 }
 
 // machine writes the figures that aims are multiples of, and two to read them by.
-func machine(b *strings.Builder, r *result.Run) {
+func machine(b *strings.Builder, r *measured.Run) {
 	fmt.Fprintf(b, "%-34s thr     ns     ±\n", "machine")
 	j := judge{run: r}
 	for _, ref := range []struct {
 		name, workload string
 		threads        int
 	}{
-		{"F1, fetch-add, uncontended", result.FetchAddPadded, 1},
-		{"F2, fetch-add, contended", result.FetchAdd, 2},
-		{"L, cache-line transfer", result.PingPong, 2},
-		{"C, interface call and load", result.InterfaceCall, 1},
-		{"R, load and comparison", result.LoadCompare, 1},
-		{"empty loop", result.EmptyLoop, 1},
+		{"F1, fetch-add, uncontended", measured.FetchAddPadded, 1},
+		{"F2, fetch-add, contended", measured.FetchAdd, 2},
+		{"L, cache-line transfer", measured.PingPong, 2},
+		{"C, interface call and load", measured.InterfaceCall, 1},
+		{"R, load and comparison", measured.LoadCompare, 1},
+		{"empty loop", measured.EmptyLoop, 1},
 	} {
 		l := Line{}
-		if s := j.series(result.Reference, ref.workload, ref.threads, false); s != nil {
+		if s := j.series(measured.Reference, ref.workload, ref.threads, false); s != nil {
 			ns := stats.Summarize(s.values(s.undisturbed()))
 			l.NsPerOp, l.Spread = ns.Median, ns.Spread()
 		}

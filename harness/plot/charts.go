@@ -12,20 +12,20 @@ import (
 
 	gonum "gonum.org/v1/plot"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
 // Charts returns the plots of a run, for each of the [Kinds] that the run has data for. It ignores
 // benchmark cases without samples, so a run without samples has no plots.
-func Charts(r *result.Run) []*Chart { return newDrawing(r).charts() }
+func Charts(r *measured.Run) []*Chart { return newDrawing(r).charts() }
 
 // ForPage is like [Charts], but returns a smaller set for an HTML page. The throughput and cost
-// plots show only the headline mode (see [result.ModeRank]). A
+// plots show only the headline mode (see [measured.ModeRank]). A
 // throughput plot with many threads has a log scale. variants lists all variants on the page, so
 // that each keeps its colour and marker across runs.
-func ForPage(r *result.Run, variants []string) []*Chart {
+func ForPage(r *measured.Run, variants []string) []*Chart {
 	d := newDrawing(r)
 	d.looks = assignLooks(variants, variantsOf(r))
 	d.page = true
@@ -68,25 +68,25 @@ func noteFailed(c *Chart, variants []string) {
 
 // A drawing is what the charts of a run have in common.
 type drawing struct {
-	run       *result.Run     // without the variants that the user has not selected
-	whole     *result.Run     // with them, for every ratio and choice
+	run       *measured.Run   // without the variants that the user has not selected
+	whole     *measured.Run   // with them, for every ratio and choice
 	looks     map[string]look // by variant
 	workloads []workload
-	page      bool                           // see ForPage
-	sweeps    func() []verdict.Sweep         // found when first asked for, as that takes its time
-	verdict   func() *verdict.Verdict        // likewise; it may be nil
-	known     map[*result.Row]result.Figures // see figures
+	page      bool                               // see ForPage
+	sweeps    func() []verdict.Sweep             // found when first asked for, as that takes its time
+	verdict   func() *verdict.Verdict            // likewise; it may be nil
+	known     map[*measured.Row]measured.Figures // see figures
 }
 
 // A workload is the rows of one, without those of the reference.
 type workload struct {
 	name string
-	rows []*result.Row
+	rows []*measured.Row
 }
 
-func newDrawing(whole *result.Run) *drawing {
+func newDrawing(whole *measured.Run) *drawing {
 	r := verdict.Selected(whole)
-	d := &drawing{run: r, whole: whole, looks: assignLooks(variantsOf(r)), known: map[*result.Row]result.Figures{}}
+	d := &drawing{run: r, whole: whole, looks: assignLooks(variantsOf(r)), known: map[*measured.Row]measured.Figures{}}
 	d.verdict = sync.OnceValue(func() *verdict.Verdict { return verdict.Decide(whole) })
 	d.sweeps = sync.OnceValue(func() []verdict.Sweep { return verdict.Sweeps(whole, d.verdict()) })
 	for _, row := range r.Comparable() {
@@ -101,7 +101,7 @@ func newDrawing(whole *result.Run) *drawing {
 }
 
 // figures computes the statistics of a row once for all charts.
-func (d *drawing) figures(row *result.Row) result.Figures {
+func (d *drawing) figures(row *measured.Row) measured.Figures {
 	f, ok := d.known[row]
 	if !ok {
 		f = d.run.Figures(row)
@@ -111,8 +111,8 @@ func (d *drawing) figures(row *result.Row) result.Figures {
 }
 
 // variantsOf includes those that have no rows, as after an interruption.
-func variantsOf(r *result.Run) []string {
-	names, more := r.Variants(), append(r.StoreRun().Variants(), (&result.Run{Rows: r.Curve}).Variants()...)
+func variantsOf(r *measured.Run) []string {
+	names, more := r.Variants(), append(r.StoreRun().Variants(), (&measured.Run{Rows: r.Curve}).Variants()...)
 	for _, e := range r.Endurance {
 		more = append(more, e.Variant)
 	}
@@ -143,7 +143,7 @@ const workers = "workers"
 
 // throughput draws the ops per second against threads, a panel for each mode and
 // parameters; nil for a replayed trace.
-func (d *drawing) throughput(workload string, rows []*result.Row) *Chart {
+func (d *drawing) throughput(workload string, rows []*measured.Row) *Chart {
 	if replayed(rows) {
 		return nil
 	}
@@ -151,7 +151,7 @@ func (d *drawing) throughput(workload string, rows []*result.Row) *Chart {
 }
 
 // trace is throughput of a replayed trace; nil for other workloads.
-func (d *drawing) trace(workload string, rows []*result.Row) *Chart {
+func (d *drawing) trace(workload string, rows []*measured.Row) *Chart {
 	if !replayed(rows) {
 		return nil
 	}
@@ -159,12 +159,12 @@ func (d *drawing) trace(workload string, rows []*result.Row) *Chart {
 }
 
 // replayed reports whether the rows are of a trace.
-func replayed(rows []*result.Row) bool { return rows[0].Facts.Kind == result.KindTrace }
+func replayed(rows []*measured.Row) bool { return rows[0].Facts.Kind == measured.KindTrace }
 
 // cost draws the time per op against the number of active transactions, for the
 // fewest and the most threads, a panel for each of these and mode; nil if that
 // number does not vary.
-func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
+func (d *drawing) cost(workload string, rows []*measured.Row) *Chart {
 	seen := map[string]bool{}
 	least := 0.0 // positive one
 	for _, row := range rows {
@@ -191,10 +191,10 @@ func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
 	}
 	// There is no zero on a logarithmic axis: it stands apart, left of the rest.
 	zero := least / 6
-	d.fill(c, fewAndMany(rows), func(row *result.Row) string {
+	d.fill(c, fewAndMany(rows), func(row *measured.Row) string {
 		return join(format.Plural(row.Threads, "thread"), params(row, active), row.Mode())
 	},
-		func(row *result.Row, f result.Figures) point {
+		func(row *measured.Row, f measured.Figures) point {
 			n, _ := activeOf(row)
 			p := point{x: n, y: f.NsPerOp.Median, lo: f.NsPerOp.Lo, hi: f.NsPerOp.Hi}
 			if n == 0 {
@@ -216,12 +216,12 @@ func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
 
 // fill makes the panels of c: one for each value of condition, in each a line
 // for each variant, with the point of each row.
-func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row) string, at func(*result.Row, result.Figures) point) {
+func (d *drawing) fill(c *Chart, rows []*measured.Row, condition func(*measured.Row) string, at func(*measured.Row, measured.Figures) point) {
 	if d.page {
 		rows, _ = d.inOneMode(rows)
 	}
 	rows = slices.Clone(rows)
-	slices.SortStableFunc(rows, func(a, b *result.Row) int {
+	slices.SortStableFunc(rows, func(a, b *measured.Row) int {
 		return cmp.Or(d.byMode(b, a), strings.Compare(a.GC, b.GC))
 	})
 	least, most := 0, 0
@@ -385,15 +385,15 @@ func join(parts ...string) string {
 
 // alike returns the rows with the threads, parameters and mode of model, and names
 // these conditions.
-func alike(rows []*result.Row, model *result.Row) (same []*result.Row, conditions string) {
-	of := func(row *result.Row) string {
+func alike(rows []*measured.Row, model *measured.Row) (same []*measured.Row, conditions string) {
+	of := func(row *measured.Row) string {
 		return join(format.Plural(row.Threads, "thread"), params(row, ""), row.Mode())
 	}
-	return slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return of(row) != of(model) }), of(model)
+	return slices.DeleteFunc(slices.Clone(rows), func(row *measured.Row) bool { return of(row) != of(model) }), of(model)
 }
 
 // params writes the parameters of a row, less one and less workers.
-func params(row *result.Row, without string) string {
+func params(row *measured.Row, without string) string {
 	var parts []string
 	for _, p := range row.Params {
 		if p.Key != without && p.Key != workers {
@@ -403,14 +403,14 @@ func params(row *result.Row, without string) string {
 	return join(parts...)
 }
 
-func activeOf(row *result.Row) (float64, bool) {
+func activeOf(row *measured.Row) (float64, bool) {
 	v, ok := row.Param(active)
 	n, err := strconv.ParseFloat(v, 64)
 	return n, ok && err == nil && n >= 0
 }
 
 // unit is what one op of the row is.
-func unit(row *result.Row) string { return cmp.Or(row.Unit, "op") }
+func unit(row *measured.Row) string { return cmp.Or(row.Unit, "op") }
 
 // fileName keeps of a workload's name what is harmless in a file's.
 func fileName(workload string) string {

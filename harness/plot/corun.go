@@ -3,9 +3,9 @@ package plot
 import (
 	"fmt"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -21,7 +21,7 @@ func (d *drawing) corun() []*Chart {
 		grouped:  true,
 		figure: figure{
 			text: func(y float64) string { return plain(y) + " %" }, name: "smallest share of a CPU", fixed: true, order: 1,
-			rules: []rule{{100 * (1 - result.Tolerated), "external load"}, {50, "no overlap"}},
+			rules: []rule{{100 * (1 - measured.Tolerated), "external load"}, {50, "no overlap"}},
 		},
 	}
 	for _, row := range fewAndMany(rows) {
@@ -47,7 +47,7 @@ func (d *drawing) corun() []*Chart {
 	}
 	note := fmt.Sprintf("Median and range of the samples. Below %.0f %% external load interfered, "+
 		"unless the threads blocked each other; at 50 %% or less they may not have overlapped.",
-		100*(1-result.Tolerated))
+		100*(1-measured.Tolerated))
 	d.caption(c, note)
 	return c.dotted("workload")
 }

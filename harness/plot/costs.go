@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"xidlab/harness/costs"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // verdicts are how the points of costs are drawn: by shape as by colour.
@@ -24,8 +24,8 @@ var verdicts = []struct {
 // with what they were meant to be, a picture for each variant that there are aims
 // for.
 func (d *drawing) costs() (charts []*Chart) {
-	for _, load := range costs.Loads() {
-		if !slices.ContainsFunc(d.rows(), func(row *result.Row) bool { return row.FullName() == load.Name() }) {
+	for _, load := range costs.Workloads() {
+		if !slices.ContainsFunc(d.rows(), func(row *measured.Row) bool { return row.FullName() == load }) {
 			return nil
 		}
 	}

@@ -1,30 +1,30 @@
 package plot
 
 import (
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // A timeSeries is one figure of the endurance runs.
 type timeSeries struct {
 	name, title, method string
 	figure              figure
-	value               func(result.Interval) float64
+	value               func(measured.Interval) float64
 }
 
 const lagSeries = "lag"
 
 var enduranceSeries = []timeSeries{
 	{"heap", "Live heap", "The largest in each interval, as the Go GC last measured it.", figure{text: plain, name: "MiB", order: -1},
-		func(v result.Interval) float64 { return float64(v.Heap) / (1 << 20) }},
+		func(v measured.Interval) float64 { return float64(v.Heap) / (1 << 20) }},
 	{"throughput", "Throughput", "The mean of each interval.", figure{text: plain, name: "million transactions per second", order: 1},
-		func(v result.Interval) float64 { return v.Rate / 1e6 }},
+		func(v measured.Interval) float64 { return v.Rate / 1e6 }},
 	{lagSeries, "Horizon lag", "The largest in each interval. A faster variant runs more transactions in the same delay.", figure{text: plain, name: "million transactions", order: -1},
-		func(v result.Interval) float64 { return float64(v.LagTransactions) / 1e6 }},
+		func(v measured.Interval) float64 { return float64(v.LagTransactions) / 1e6 }},
 	{"tail", "p99.9 latency", "Of the transactions that ended in each interval.", figure{text: duration, name: "time per transaction", log: true, order: -1},
-		func(v result.Interval) float64 { return max(v.P999, 1) }},
+		func(v measured.Interval) float64 { return max(v.P999, 1) }},
 	{"max", "Maximum latency", "Of the transactions that ended in each interval.", figure{text: duration, name: "time per transaction", log: true, order: -1},
-		func(v result.Interval) float64 { return max(v.Max, 1) }},
+		func(v measured.Interval) float64 { return max(v.Max, 1) }},
 }
 
 // endurance draws each figure against time, with a line for each variant.

@@ -3,8 +3,8 @@ package plot
 import (
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // The metrics that count the transactions which the horizon had not passed.
@@ -25,7 +25,7 @@ func (d *drawing) horizon() []*Chart {
 		figure:   figure{text: plain, name: "transactions behind", log: true, fixed: true, order: -1, floor: 0.5},
 	}
 	median := false
-	var rows []*result.Row
+	var rows []*measured.Row
 	var omitted []string
 	for _, row := range all {
 		_, mean := row.Metric(lagMean)

@@ -3,7 +3,7 @@ package plot
 import (
 	"slices"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // A Kind is a type of plot.
@@ -38,7 +38,7 @@ func Kinds() []Kind {
 }
 
 // each draws a picture for each workload.
-func each(draw func(d *drawing, workload string, rows []*result.Row) *Chart) func(d *drawing) []*Chart {
+func each(draw func(d *drawing, workload string, rows []*measured.Row) *Chart) func(d *drawing) []*Chart {
 	return func(d *drawing) (charts []*Chart) {
 		for _, w := range d.workloads {
 			if c := draw(d, w.name, w.rows); c != nil {

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"xidlab/harness/costs"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -99,8 +99,8 @@ func TestDotsAreTheFigures(t *testing.T) {
 	chart := func(name string) *Chart {
 		return charts[slices.IndexFunc(charts, func(c *Chart) bool { return c.Name == name })]
 	}
-	find := func(workload, variant, gc string, threads int) *result.Row {
-		return &r.Rows[slices.IndexFunc(r.Rows, func(row result.Row) bool {
+	find := func(workload, variant, gc string, threads int) *measured.Row {
+		return &r.Rows[slices.IndexFunc(r.Rows, func(row measured.Row) bool {
 			return row.Workload == workload && row.Variant == variant && row.Threads == threads && row.GC == gc
 		})]
 	}
@@ -181,7 +181,7 @@ func TestCosts(t *testing.T) {
 		}
 	}
 
-	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Workload == "guard" })
+	r.Rows = slices.DeleteFunc(r.Rows, func(row measured.Row) bool { return row.Workload == "guard" })
 	if charts := newDrawing(r).costs(); len(charts) > 0 {
 		t.Error("costs of a run that did not measure them all")
 	}

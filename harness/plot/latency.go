@@ -7,20 +7,20 @@ import (
 
 	gonum "gonum.org/v1/plot"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // latency draws the time of manager calls against the percentile, which is
 // spaced by its number of nines, a panel for each kind of call. It shows the
 // most threads, in the headline mode if sampled there, and of the parameters the last; nil if
 // nothing was sampled often enough.
-func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return len(row.Latencies) == 0 })
+func (d *drawing) latency(workload string, rows []*measured.Row) *Chart {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row *measured.Row) bool { return len(row.Latencies) == 0 })
 	if len(rows) == 0 {
 		return nil
 	}
 	// One set of conditions, the same for all variants.
-	slices.SortStableFunc(rows, func(a, b *result.Row) int {
+	slices.SortStableFunc(rows, func(a, b *measured.Row) int {
 		return cmp.Or(cmp.Compare(a.Threads, b.Threads), d.byMode(a, b))
 	})
 	best := rows[len(rows)-1]
@@ -51,7 +51,7 @@ func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
 // A distribution is a line in a panel.
 type distribution struct {
 	panel, variant string
-	result.Latency
+	measured.Latency
 	doubtful bool
 }
 

@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/recorder"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -118,9 +118,9 @@ func TestStoreHasACurve(t *testing.T) {
 
 func TestCurveOfAnUnusualRun(t *testing.T) {
 	r := scorecardtest.Machine(4)
-	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-255", "0-255", 256, result.RunFacts{Procs: 4}
+	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-255", "0-255", 256, measured.RunFacts{Procs: 4}
 	r.Failures = []evidence.Failure{{Variant: "mine"}}
-	r.Curve = slices.DeleteFunc(r.Curve, func(row result.Row) bool { return row.Workload != "ycsb-a" })
+	r.Curve = slices.DeleteFunc(r.Curve, func(row measured.Row) bool { return row.Workload != "ycsb-a" })
 	c := newDrawing(r).scaling()[0]
 	if count(c) != 12*4 || !strings.Contains(c.subtitle, "ycsb-a") || !strings.Contains(c.caption[1], "limited to 4") {
 		t.Errorf("want ycsb-a under a quota and without mine, got %s%q", outline([]*Chart{c}), c.caption)

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -14,19 +14,19 @@ import (
 // it ran.
 func (d *drawing) memory() (charts []*Chart) {
 	charts = append(charts, d.counted("memory-bytes", "Memory allocated", "bytes allocated per op", "B", 0.01,
-		func(row *result.Row) (float64, bool) { return row.BytesPerOp, row.BytesPerOp != pin.Unknown })...)
+		func(row *measured.Row) (float64, bool) { return row.BytesPerOp, row.BytesPerOp != pin.Unknown })...)
 	charts = append(charts, d.counted("memory-allocs", "Allocations", "allocations per op", "", 0.0001,
-		func(row *result.Row) (float64, bool) { return row.AllocsPerOp, row.AllocsPerOp != pin.Unknown })...)
+		func(row *measured.Row) (float64, bool) { return row.AllocsPerOp, row.AllocsPerOp != pin.Unknown })...)
 	charts = append(charts, d.counted("memory-retained", "Memory retained", "live heap growth in bytes per op", "B", 0.01,
-		func(row *result.Row) (float64, bool) { return row.Metric("retained-B/op") })...)
+		func(row *measured.Row) (float64, bool) { return row.Metric("retained-B/op") })...)
 	charts = append(charts, d.pauses()...)
 	return append(charts, d.collected()...)
 }
 
 // counted draws what was counted, with the most threads: whoever disturbs the timing
 // does not disturb it.
-func (d *drawing) counted(name, title, what, unit string, floor float64, of func(*result.Row) (float64, bool)) []*Chart {
-	rows, mode := d.inOneMode(slices.DeleteFunc(d.rows(), func(row *result.Row) bool {
+func (d *drawing) counted(name, title, what, unit string, floor float64, of func(*measured.Row) (float64, bool)) []*Chart {
+	rows, mode := d.inOneMode(slices.DeleteFunc(d.rows(), func(row *measured.Row) bool {
 		_, ok := of(row)
 		return !ok
 	}))
@@ -78,7 +78,7 @@ func (d *drawing) pauses() []*Chart {
 		caption: []string{"Over all samples. Values below 0.001 are drawn as 0, and bars have a log scale.",
 			d.machine()},
 	}
-	rows := slices.DeleteFunc(d.rows(), func(row *result.Row) bool { return row.GCCycles <= 0 })
+	rows := slices.DeleteFunc(d.rows(), func(row *measured.Row) bool { return row.GCCycles <= 0 })
 	for _, row := range most(rows) {
 		seconds, ops := 0.0, int64(0)
 		for _, s := range row.Slices {
@@ -103,7 +103,7 @@ func (d *drawing) collected() []*Chart {
 		figure:   figure{text: plain, name: "time per op as a multiple of gc off", log: true, order: -1, rules: []rule{{1, "no overhead"}}},
 	}
 	all := d.rows()
-	named := map[string][]*result.Row{}
+	named := map[string][]*measured.Row{}
 	for _, row := range all {
 		name := row.Name()
 		named[name] = append(named[name], row)

@@ -13,8 +13,8 @@ import (
 	"gonum.org/v1/plot/vg/recorder"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/summary"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -34,7 +34,7 @@ func TestOverviewShowsTheSummary(t *testing.T) {
 	if !at(t, c, 1, "sharded", "short-transactions").hollow || !strings.Contains(c.caption[0], "Hollow: unreliable") {
 		t.Errorf("the unreliable point is not marked and explained: %q", c.caption)
 	}
-	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Variant != "sharded" })
+	r.Rows = slices.DeleteFunc(r.Rows, func(row measured.Row) bool { return row.Variant != "sharded" })
 	if _, err := Select(Charts(r), "overview"); err == nil || !strings.Contains(err.Error(), "two variants") {
 		t.Errorf("overview of one variant: %v", err)
 	}
@@ -138,11 +138,11 @@ func TestScorecardBarsHaveTheRatiosOfTheTable(t *testing.T) {
 
 func TestHeapBarsAreSorted(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Three()...)
-	r.Rows, r.Stages = r.Store, result.Stages{Facts: result.RunFacts{Named: true}}
+	r.Rows, r.Stages = r.Store, measured.Stages{Facts: measured.RunFacts{Named: true}}
 	for i, row := range r.Rows {
 		mib := map[string]float64{"rwmutex": 4, "sharded": 1, "epoch": 2}[row.Variant]
-		r.Rows[i].Params = []result.Param{{Key: "hold", Value: "1s"}}
-		r.Rows[i].Metrics = []result.Metric{{Name: "heap-growth-MiB", Value: mib}, {Name: "retained-versions"}}
+		r.Rows[i].Params = []measured.Param{{Key: "hold", Value: "1s"}}
+		r.Rows[i].Metrics = []measured.Metric{{Name: "heap-growth-MiB", Value: mib}, {Name: "retained-versions"}}
 	}
 	c := only(Charts(r), "reader")[0]
 	lengths, colours := drawnBars(c)

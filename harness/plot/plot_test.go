@@ -12,7 +12,7 @@ import (
 
 	gonum "gonum.org/v1/plot"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -82,7 +82,7 @@ func TestPointsAreTheFigures(t *testing.T) {
 	c := Charts(r)[0]
 	for _, l := range c.panels[0].lines {
 		for _, pt := range l.points {
-			i := slices.IndexFunc(r.Rows, func(row result.Row) bool {
+			i := slices.IndexFunc(r.Rows, func(row measured.Row) bool {
 				return row.Variant == l.name && row.Threads == int(pt.x) && row.Workload == "short-transactions"
 			})
 			rate := r.Figures(&r.Rows[i]).Rate
@@ -116,7 +116,7 @@ func TestCaption(t *testing.T) {
 
 func TestRareCallsAreNamed(t *testing.T) {
 	r := sampleRun(1, 2)
-	few := func(row *result.Row, calls ...int) {
+	few := func(row *measured.Row, calls ...int) {
 		for _, i := range calls {
 			row.Latencies[i].Quantiles = row.Latencies[i].Quantiles[:2]
 		}
@@ -277,7 +277,7 @@ func svgText(t *testing.T, svg []byte) (texts []string) {
 
 // TestSmallRuns draws what there is of runs with hardly anything in them.
 func TestSmallRuns(t *testing.T) {
-	if charts := Charts(&result.Run{}); len(charts) != 0 {
+	if charts := Charts(&measured.Run{}); len(charts) != 0 {
 		t.Errorf("%d charts of nothing", len(charts))
 	}
 	r := sampleRun(1)
@@ -402,7 +402,7 @@ func TestTicks(t *testing.T) {
 func TestWrite(t *testing.T) {
 	dir := t.TempDir()
 	r := sampleRun(1, 2)
-	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Workload == "idle-active" })
+	r.Rows = slices.DeleteFunc(r.Rows, func(row measured.Row) bool { return row.Workload == "idle-active" })
 	for i := range r.Rows { // so that nothing else is drawn
 		for j := range r.Rows[i].Slices {
 			r.Rows[i].Slices[j].Contamination.CoRun = pin.Unknown
@@ -443,7 +443,7 @@ func TestResponse(t *testing.T) {
 			continue
 		}
 		for _, rate := range []float64{0, 200_000, 2e6} {
-			response := result.Response{Rate: rate, Requests: 1000, Latency: row.Latencies[0], Slices: []result.Slice{*row.Sampled}}
+			response := measured.Response{Rate: rate, Requests: 1000, Latency: row.Latencies[0], Slices: []measured.Slice{*row.Sampled}}
 			if rate == 2e6 && row.Variant == "rwmutex" {
 				response.Unserved = 7
 				response.Slices[0].Contamination.Moved = true

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/verdict"
 )
@@ -15,7 +15,7 @@ import (
 // reader draws the throughput and the old versions beside a reader that stays open. The throughput has the same
 // workloads without that reader too, if the run has them.
 func (d *drawing) reader() []*Chart {
-	held := slices.DeleteFunc(d.rows(), func(row *result.Row) bool {
+	held := slices.DeleteFunc(d.rows(), func(row *measured.Row) bool {
 		_, ok := row.Metric(oltp.RetainedVersions)
 		return !ok
 	})
@@ -95,10 +95,10 @@ func (d *drawing) readerHeap() []*Chart {
 	return c.dotted("figure")
 }
 
-func isCapped(s result.Slice) bool { return s.Capped }
+func isCapped(s measured.Slice) bool { return s.Capped }
 
 // splitReader names the workload of a row without its reader and its defaults, and describes that reader.
-func splitReader(row *result.Row) (mix, reader string) {
+func splitReader(row *measured.Row) (mix, reader string) {
 	specs := verdict.WorkloadSpecs(row)
 	values, _ := parameter.Parse(row.FullName(), specs)
 	switch hold := parameter.Duration.Format(values["hold"]); {

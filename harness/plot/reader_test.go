@@ -6,21 +6,21 @@ import (
 	"testing"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // readerRun has two variants beside a long reader, and cases that do not belong in its plots.
-func readerRun(t *testing.T) *result.Run {
+func readerRun(t *testing.T) *measured.Run {
 	r := runOf(t, "a ycsb-a/rows=100000 2 4, b ycsb-a/rows=100000 2 3, a ycsb-a/hold=3s 1 9, a ycsb-a/hold=3s 2 2, "+
 		"b ycsb-a/hold=3s 2 1, a ycsb-a/hold=3s/scan=true 2 1, b ycsb-a/hold=3s/scan=true 2 0.5, "+
 		"a ycsb-b 2 7, a ycsb-a/reads=80 2 8, a txn 2 9")
 	for i := range r.Rows {
 		if _, held := r.Rows[i].Param("hold"); held {
-			r.Rows[i].Metrics = []result.Metric{{Name: oltp.RetainedVersions, Value: 1000 * float64(i)}}
+			r.Rows[i].Metrics = []measured.Metric{{Name: oltp.RetainedVersions, Value: 1000 * float64(i)}}
 		}
 	}
 	other := r.Rows[3] // in a mode that has fewer workloads
-	other.GC, other.Metrics = "100", []result.Metric{{Name: oltp.RetainedVersions, Value: 1e6}}
+	other.GC, other.Metrics = "100", []measured.Metric{{Name: oltp.RetainedVersions, Value: 1e6}}
 	r.Rows = append(r.Rows, other)
 	return r
 }

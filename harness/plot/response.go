@@ -4,17 +4,17 @@ import (
 	"cmp"
 	"slices"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // response draws the response times of requests, a panel for the closed loop and for
 // each rate, under the conditions of latency; nil if they were not measured.
-func (d *drawing) response(workload string, rows []*result.Row) *Chart {
-	rows = slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return len(row.Responses) == 0 })
+func (d *drawing) response(workload string, rows []*measured.Row) *Chart {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(row *measured.Row) bool { return len(row.Responses) == 0 })
 	if len(rows) == 0 {
 		return nil
 	}
-	best := slices.MaxFunc(rows, func(a, b *result.Row) int {
+	best := slices.MaxFunc(rows, func(a, b *measured.Row) int {
 		return cmp.Or(cmp.Compare(a.Threads, b.Threads), d.byMode(a, b))
 	})
 	rows, conditions := alike(rows, best)

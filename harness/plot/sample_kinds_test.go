@@ -7,17 +7,17 @@ import (
 	"time"
 
 	"xidlab/harness/costs"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // richRun has figures for all kinds of pictures: sampleRun with one to six threads on a
 // machine of eight, with what was counted, allocated and collected, the workloads of
 // the costs, and a replayed trace.
-func richRun() *result.Run {
+func richRun() *measured.Run {
 	r := sampleRun(1, 2, 3, 4, 6)
 	r.Env.GOMAXPROCS, r.Env.Online, r.Env.Allowed = 8, "0-7", "0-7"
 	// Drawing panels takes its time: fewer will do.
-	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool {
+	r.Rows = slices.DeleteFunc(r.Rows, func(row measured.Row) bool {
 		active, ok := row.Param("active")
 		return ok && (!row.Pinned || active != "0" && active != "16")
 	})
@@ -27,8 +27,8 @@ func richRun() *result.Run {
 			continue
 		}
 		row.BytesPerOp, row.AllocsPerOp = map[string]float64{"rwmutex": 416, "sharded": 8.25}[row.Variant], 0.5
-		row.Metrics = []result.Metric{{Name: "retained-B/op", Value: 2}, {Name: lagMean, Value: float64(i)}}
-		row.Counters = []result.Counter{
+		row.Metrics = []measured.Metric{{Name: "retained-B/op", Value: 2}, {Name: lagMean, Value: float64(i)}}
+		row.Counters = []measured.Counter{
 			{Name: "ticks", Meaning: "the clock <moved> & went on", Value: 1000 / float64(row.Threads)},
 			{Name: "only-" + row.Variant, Meaning: "of one", Value: 0.02},
 			{Name: "held", Meaning: "a gauge", Value: 7, Gauge: true},
@@ -38,9 +38,9 @@ func richRun() *result.Run {
 		collected.Responses = nil
 		replay := *row
 		replay.Workload, replay.Counters, replay.Latencies, replay.Sampled = "shop", nil, nil, nil
-		replay.Facts.Kind = result.KindTrace
-		replay.Metrics = []result.Metric{{Name: lagMedian, Value: 20}, {Name: lagMax, Value: 500}}
-		row.Responses = []result.Response{{Requests: 1000, Latency: row.Latencies[0], Slices: []result.Slice{*row.Sampled}}}
+		replay.Facts.Kind = measured.KindTrace
+		replay.Metrics = []measured.Metric{{Name: lagMedian, Value: 20}, {Name: lagMax, Value: 500}}
+		row.Responses = []measured.Response{{Requests: 1000, Latency: row.Latencies[0], Slices: []measured.Slice{*row.Sampled}}}
 		r.Rows = append(r.Rows, collected, replay)
 	}
 	r.Rows = append(r.Rows, costRows()...)
@@ -52,17 +52,17 @@ var richCharts = sync.OnceValue(func() []*Chart { return Charts(richRun()) })
 
 // costRows are the rows of -costs for the variant epoch: with one thread all take 10
 // times F1, with two threads 1.2 times as long as with one. Status was disturbed.
-func costRows() (rows []result.Row) {
+func costRows() (rows []measured.Row) {
 	add := func(workload, variant string, threads int, ns, coRun float64) {
 		name, rest, _ := strings.Cut(workload, "/")
-		row := result.Row{Workload: name, Variant: variant, Threads: threads, Pinned: true, GC: "off", Unit: "op"}
+		row := measured.Row{Workload: name, Variant: variant, Threads: threads, Pinned: true, GC: "off", Unit: "op"}
 		for param := range strings.SplitSeq(rest, "/") {
 			if key, value, ok := strings.Cut(param, "="); ok {
-				row.Params = append(row.Params, result.Param{Key: key, Value: value})
+				row.Params = append(row.Params, measured.Param{Key: key, Value: value})
 			}
 		}
 		for range 6 {
-			s := result.Slice{Seconds: 0.1, Contamination: result.Contamination{CoRun: coRun}}
+			s := measured.Slice{Seconds: 0.1, Contamination: measured.Contamination{CoRun: coRun}}
 			for range threads {
 				s.WorkerOps = append(s.WorkerOps, int64(0.1e9/ns))
 				s.Ops += int64(0.1e9 / ns)
@@ -71,17 +71,17 @@ func costRows() (rows []result.Row) {
 		}
 		rows = append(rows, row)
 	}
-	add(result.FetchAddPadded, result.Reference, 1, 4, 1)
-	add(result.InterfaceCall, result.Reference, 1, 2, 1)
-	add(result.LoadCompare, result.Reference, 1, 0.5, 1)
-	add(result.PingPong, result.Reference, 2, 100, 1)
-	for _, load := range costs.Loads() {
+	add(measured.FetchAddPadded, measured.Reference, 1, 4, 1)
+	add(measured.InterfaceCall, measured.Reference, 1, 2, 1)
+	add(measured.LoadCompare, measured.Reference, 1, 0.5, 1)
+	add(measured.PingPong, measured.Reference, 2, 100, 1)
+	for _, load := range costs.Workloads() {
 		coRun := 1.0
-		if load.Name() == "status" {
+		if load == "status" {
 			coRun = 0.8
 		}
-		add(load.Name(), "epoch", 1, 40, coRun)
-		add(load.Name(), "epoch", 2, 48, coRun)
+		add(load, "epoch", 1, 40, coRun)
+		add(load, "epoch", 2, 48, coRun)
 	}
 	return rows
 }

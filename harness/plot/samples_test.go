@@ -9,12 +9,12 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
 // repeated gives each case so many samples.
-func repeated(r *result.Run, samples int) *result.Run {
+func repeated(r *measured.Run, samples int) *measured.Run {
 	for i := range r.Rows {
 		r.Rows[i].Slices = slices.Repeat(r.Rows[i].Slices[:1], samples)
 	}
@@ -53,8 +53,8 @@ func TestTheMainDesignsStandOut(t *testing.T) {
 		cases = append(cases, v+" txn 1 1", v+" txn 2 1")
 	}
 	r := repeated(runOf(t, strings.Join(cases, ",")), 2)
-	r.Designs, r.Facts = evidence.Designs{{Variant: "mine", Source: "1"}}, result.RunFacts{Baseline: "readview"}
-	order := func(r *result.Run) (text string) {
+	r.Designs, r.Facts = evidence.Designs{{Variant: "mine", Source: "1"}}, measured.RunFacts{Baseline: "readview"}
+	order := func(r *measured.Run) (text string) {
 		for _, l := range Charts(r)[0].panels[0].minorFirst {
 			text += fmt.Sprint(" ", l.name, map[bool]string{true: "-"}[l.minor])
 		}
@@ -79,9 +79,9 @@ func TestTheMainDesignsStandOut(t *testing.T) {
 func TestALagWithGapsIsLeftOut(t *testing.T) {
 	r := runOf(t, "sharded log 2 1, epoch log 2 1, osic log 2 1, mine log 2 1")
 	for i, row := range r.Rows {
-		r.Rows[i].Metrics, r.Rows[i].Facts.LagHasGaps = []result.Metric{{Name: lagMedian, Value: 170e6}}, i > 0
-		r.Endurance = append(r.Endurance, result.Endurance{Variant: row.Variant, Planned: 1, LagHasGaps: i == 3,
-			Intervals: []result.Interval{{End: 1, LagTransactions: 5}}})
+		r.Rows[i].Metrics, r.Rows[i].Facts.LagHasGaps = []measured.Metric{{Name: lagMedian, Value: 170e6}}, i > 0
+		r.Endurance = append(r.Endurance, measured.Endurance{Variant: row.Variant, Planned: 1, LagHasGaps: i == 3,
+			Intervals: []measured.Interval{{End: 1, LagTransactions: 5}}})
 	}
 	for _, c := range []struct{ name, lines, note string }{
 		{"horizon", "sharded", "xids too: epoch, mine and osic."},

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
@@ -23,7 +23,7 @@ func (d *drawing) scaling() []*Chart {
 	if len(most(rows)) == len(rows) { // one count makes no curve
 		return nil
 	}
-	c := store.overThreads(workers, rows, func(row *result.Row) string {
+	c := store.overThreads(workers, rows, func(row *measured.Row) string {
 		return join(row.Workload, params(row, ""), row.Mode())
 	})
 	c.Name, c.title = "scaling", "Scaling in the store"
@@ -32,8 +32,8 @@ func (d *drawing) scaling() []*Chart {
 }
 
 // rates draws one workload, with a panel for each mode and parameters. If these are too many, it draws one mode.
-func (d *drawing) rates(name, title string, rows []*result.Row) *Chart {
-	condition := func(row *result.Row) string { return join(params(row, ""), row.Mode()) }
+func (d *drawing) rates(name, title string, rows []*measured.Row) *Chart {
+	condition := func(row *measured.Row) string { return join(params(row, ""), row.Mode()) }
 	panels, shown := map[string]bool{}, rows
 	for _, row := range rows {
 		panels[condition(row)] = true
@@ -50,7 +50,7 @@ func (d *drawing) rates(name, title string, rows []*result.Row) *Chart {
 }
 
 // overThreads returns an unnamed chart of throughput. Its axis calls the threads by the noun.
-func (d *drawing) overThreads(noun string, rows []*result.Row, condition func(*result.Row) string) *Chart {
+func (d *drawing) overThreads(noun string, rows []*measured.Row, condition func(*measured.Row) string) *Chart {
 	counted := "million " + unit(rows[0]) + "s per second"
 	c := &Chart{
 		subtitle: counted + ", all " + noun + " together; higher is better",
@@ -58,7 +58,7 @@ func (d *drawing) overThreads(noun string, rows []*result.Row, condition func(*r
 		yLabel:   "million per second",
 		figure:   figure{text: plain, name: counted, order: 1},
 	}
-	d.fill(c, rows, condition, func(row *result.Row, f result.Figures) point {
+	d.fill(c, rows, condition, func(row *measured.Row, f measured.Figures) point {
 		const mega = 1e6
 		return point{x: float64(row.Threads), y: f.Rate.Median / mega, lo: f.Rate.Lo / mega, hi: f.Rate.Hi / mega}
 	})

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testsize"
@@ -63,7 +63,7 @@ func TestSlideAndCurveOfADefaultRun(t *testing.T) {
 		r.Store = append(r.Store, scorecardtest.Row(variant, "ycsb-a", 2, 12, float64(1+i)))
 		for _, work := range []string{"0", "20us"} {
 			r.Work = append(r.Work,
-				scorecardtest.Row(variant, "ycsb-a", 2, 12, float64(1+i), result.Param{Key: "work", Value: work}))
+				scorecardtest.Row(variant, "ycsb-a", 2, 12, float64(1+i), measured.Param{Key: "work", Value: work}))
 		}
 	}
 	d := newDrawing(r)

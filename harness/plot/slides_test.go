@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
 // bars lists those of a chart, which must have no lines.
-func bars(t *testing.T, r *result.Run, name string) (text string) {
+func bars(t *testing.T, r *measured.Run, name string) (text string) {
 	t.Helper()
 	charts, err := Select(Charts(r), name)
 	if err != nil {
@@ -49,8 +49,8 @@ func TestCategoriesAreBars(t *testing.T) {
 		}
 		record(charts[1])
 	}
-	r.Rows = []result.Row{scorecardtest.Row("epoch", "txn", 2, 1, 1), scorecardtest.Row("epoch", "txn", 2, 1, 3)}
-	r.Rows[1].Pinned, r.Facts = true, result.RunFacts{Named: true}
+	r.Rows = []measured.Row{scorecardtest.Row("epoch", "txn", 2, 1, 1), scorecardtest.Row("epoch", "txn", 2, 1, 3)}
+	r.Rows[1].Pinned, r.Facts = true, measured.RunFacts{Named: true}
 	if got := bars(t, r, "scorecard"); got != "unpinned, gc ballast 2; pinned, gc ballast 6; " {
 		t.Error(got)
 	}

@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
 // storeRows returns two workloads. In each, epoch has the speed-up 2 in two of three rounds, and else 1/4. So the
 // median of the rounds' means lies below both medians.
-func storeRows(factor float64) (rows []result.Row) {
+func storeRows(factor float64) (rows []measured.Row) {
 	for k, workload := range []string{"ycsb-a", "tpc-b"} {
 		epoch := scorecardtest.Row("epoch", workload, 2, 9, 2*factor)
 		for i := k; i < len(epoch.Slices); i += 3 {
@@ -38,7 +38,7 @@ func TestStorePlotKeepsItsPanelsApart(t *testing.T) {
 func TestStorePlotShowsTheFinal(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Three()[0], scorecardtest.Three()[2])
 	r.Store = storeRows(1)
-	for want, final := range map[float64][]result.Row{2: nil, 3: storeRows(1.5), 2 + 1e-12: storeRows(5)[:2]} {
+	for want, final := range map[float64][]measured.Row{2: nil, 3: storeRows(1.5), 2 + 1e-12: storeRows(5)[:2]} {
 		r.Final = final // the last one lacks a case, so the scorecard ignores it
 		c := newDrawing(r).store()[0]
 		points := c.panels[0].lines[0].points
@@ -60,8 +60,8 @@ func TestABaselineOutsideTheFinalOnlyDividesTheStorePlot(t *testing.T) {
 	for _, workload := range []string{"ycsb-a", "tpc-b"} {
 		r.Store = append(r.Store, scorecardtest.Row("slow", workload, 2, 9, 0.5))
 	}
-	r.Endurance = append(r.Endurance, result.Endurance{Variant: "slow", Stalls: true}) // so it is no contender
-	r.Facts = result.RunFacts{Baseline: "slow"}
+	r.Endurance = append(r.Endurance, measured.Endurance{Variant: "slow", Stalls: true}) // so it is no contender
+	r.Facts = measured.RunFacts{Baseline: "slow"}
 	for i, l := range newDrawing(r).store()[0].panels[0].lines {
 		for _, pt := range l.points {
 			if want := []float64{2, 6}[i]; math.Abs(pt.y-want) > 1e-9 || pt.lo > pt.y || pt.hi < pt.y {

@@ -8,13 +8,13 @@ import (
 	"testing"
 
 	"xidlab/harness/report/sample"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/test/scorecardtest"
 )
 
 // runOf returns a run of cases that are written as "variant workload threads speed".
-func runOf(t *testing.T, cases string) *result.Run {
+func runOf(t *testing.T, cases string) *measured.Run {
 	r := sample.Run()
 	for text := range strings.SplitSeq(cases, ",") {
 		var variant, name string
@@ -26,7 +26,7 @@ func runOf(t *testing.T, cases string) *result.Run {
 		row := scorecardtest.Row(variant, parameter.Base(name), threads, 1, speed/float64(threads))
 		for _, key := range parameter.Keys(name) {
 			_, value := parameter.Cut(name, key)
-			row.Params = append(row.Params, result.Param{Key: key, Value: value})
+			row.Params = append(row.Params, measured.Param{Key: key, Value: value})
 		}
 		r.Rows = append(r.Rows, row)
 	}
@@ -124,10 +124,10 @@ func TestUnlikePanelsGetALogScale(t *testing.T) {
 
 func TestCurveOverWork(t *testing.T) {
 	sweep := runOf(t, "rwmutex tpc-b/work=0 2 1, a tpc-b/work=0 2 4, rwmutex tpc-b/work=9us 2 1, a tpc-b/work=9us 2 2")
-	sweep.Facts = result.RunFacts{Swept: "work", Procs: 3}
+	sweep.Facts = measured.RunFacts{Swept: "work", Procs: 3}
 	staged := runOf(t, "rwmutex txn 2 1, a txn 2 1")
-	staged.Work, staged.Facts = sweep.Rows, result.RunFacts{Procs: 3}
-	for r, plots := range map[*result.Run]int{sweep: 3, staged: 4} { // the stage also has a plot of its mean
+	staged.Work, staged.Facts = sweep.Rows, measured.RunFacts{Procs: 3}
+	for r, plots := range map[*measured.Run]int{sweep: 3, staged: 4} { // the stage also has a plot of its mean
 		charts, err := Select(Charts(r), "sweep")
 		if err != nil || len(charts) != plots {
 			t.Fatalf("%d plots, want %d: %v", len(charts), plots, err)

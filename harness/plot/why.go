@@ -4,17 +4,17 @@ import (
 	"cmp"
 	"slices"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // why draws what the variants counted by which they explain what they cost, under
 // the most threads, and of the parameters the last, in one mode; nil if nothing was.
-func (d *drawing) why(workload string, rows []*result.Row) *Chart {
-	rows, _ = d.inOneMode(slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return len(row.Counters) == 0 }))
+func (d *drawing) why(workload string, rows []*measured.Row) *Chart {
+	rows, _ = d.inOneMode(slices.DeleteFunc(slices.Clone(rows), func(row *measured.Row) bool { return len(row.Counters) == 0 }))
 	if len(rows) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(rows, func(a, b *result.Row) int { return cmp.Compare(a.Threads, b.Threads) })
+	slices.SortStableFunc(rows, func(a, b *measured.Row) int { return cmp.Compare(a.Threads, b.Threads) })
 	best := rows[len(rows)-1]
 	rows, conditions := alike(rows, best)
 	c := &Chart{

@@ -4,17 +4,17 @@ import (
 	"cmp"
 	"slices"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // byMode orders rows by their mode, with the headline mode last.
-func (d *drawing) byMode(a, b *result.Row) int {
+func (d *drawing) byMode(a, b *measured.Row) int {
 	return cmp.Compare(d.run.ModeRank(a), d.run.ModeRank(b))
 }
 
 // inOneMode returns the rows of the mode that covers the most workloads. Among equals
 // it prefers the headline mode.
-func (d *drawing) inOneMode(rows []*result.Row) (same []*result.Row, mode string) {
+func (d *drawing) inOneMode(rows []*measured.Row) (same []*measured.Row, mode string) {
 	if len(rows) == 0 {
 		return nil, ""
 	}
@@ -24,14 +24,14 @@ func (d *drawing) inOneMode(rows []*result.Row) (same []*result.Row, mode string
 			covered[m] = append(covered[m], name)
 		}
 	}
-	mode = slices.MaxFunc(rows, func(a, b *result.Row) int {
+	mode = slices.MaxFunc(rows, func(a, b *measured.Row) int {
 		return cmp.Or(len(covered[a.Mode()])-len(covered[b.Mode()]), d.byMode(a, b))
 	}).Mode()
-	return slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return row.Mode() != mode }), mode
+	return slices.DeleteFunc(slices.Clone(rows), func(row *measured.Row) bool { return row.Mode() != mode }), mode
 }
 
 // rows returns a new slice of all rows, in the order of workloads.
-func (d *drawing) rows() (rows []*result.Row) {
+func (d *drawing) rows() (rows []*measured.Row) {
 	for _, w := range d.workloads {
 		rows = append(rows, w.rows...)
 	}
@@ -39,23 +39,23 @@ func (d *drawing) rows() (rows []*result.Row) {
 }
 
 // fewAndMany returns those of the rows with the fewest and the most threads.
-func fewAndMany(rows []*result.Row) []*result.Row {
+func fewAndMany(rows []*measured.Row) []*measured.Row {
 	if len(rows) == 0 {
 		return nil
 	}
-	byThreads := func(a, b *result.Row) int { return cmp.Compare(a.Threads, b.Threads) }
+	byThreads := func(a, b *measured.Row) int { return cmp.Compare(a.Threads, b.Threads) }
 	few, many := slices.MinFunc(rows, byThreads).Threads, slices.MaxFunc(rows, byThreads).Threads
-	return slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return row.Threads != few && row.Threads != many })
+	return slices.DeleteFunc(slices.Clone(rows), func(row *measured.Row) bool { return row.Threads != few && row.Threads != many })
 }
 
 // most returns those with the most threads.
-func most(rows []*result.Row) []*result.Row {
+func most(rows []*measured.Row) []*measured.Row {
 	rows = fewAndMany(rows)
 	many := 0
 	for _, row := range rows {
 		many = max(many, row.Threads)
 	}
-	return slices.DeleteFunc(rows, func(row *result.Row) bool { return row.Threads != many })
+	return slices.DeleteFunc(rows, func(row *measured.Row) bool { return row.Threads != many })
 }
 
 // dot adds a point to a dot plot.
@@ -98,7 +98,7 @@ func (c *Chart) dotted(rows string) []*Chart {
 }
 
 // doubtful reports whether the figures of the row are drawn hollow.
-func (d *drawing) doubtful(row *result.Row) bool {
+func (d *drawing) doubtful(row *measured.Row) bool {
 	f := d.figures(row)
 	return f.Doubtful() || f.NeverTogether()
 }

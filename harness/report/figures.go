@@ -6,12 +6,12 @@ import (
 	"slices"
 
 	"xidlab/harness/plot"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // figuresOf returns the plots of r with those kinds or names.
-func (m *model) figuresOf(r *result.Run, names ...string) (list []*Figure) {
+func (m *model) figuresOf(r *measured.Run, names ...string) (list []*Figure) {
 	if m.charts[r] == nil {
 		m.charts[r] = plot.ForPage(r, m.variantNames())
 	}
@@ -41,7 +41,7 @@ func (m *model) figures(names ...string) (list []Block) {
 }
 
 // overview returns the overview plot of r, or nil.
-func (m *model) overview(r *result.Run) *Figure {
+func (m *model) overview(r *measured.Run) *Figure {
 	if list := m.figuresOf(r, "overview"); len(list) > 0 {
 		return list[0]
 	}
@@ -61,6 +61,6 @@ func (m *model) colours() map[string]string {
 	return of
 }
 
-func commandOf(r *result.Run) *Command {
+func commandOf(r *measured.Run) *Command {
 	return &Command{Text: format.Command(r.Command), Makes: "Reproduce"}
 }

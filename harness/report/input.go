@@ -12,12 +12,13 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // A File is a result file: a benchmark run, or a file of package evidence.
 type File struct {
 	Path     string
-	Run      *result.Run
+	Run      *measured.Run
 	Evidence *evidence.File
 }
 
@@ -113,7 +114,7 @@ func (f File) replacedBy(newer File) bool {
 	}
 	rows := newer.Run.Headline()
 	for _, old := range f.Run.Headline() {
-		covers := func(row *result.Row) bool {
+		covers := func(row *measured.Row) bool {
 			return row.Variant == old.Variant && row.Threads == old.Threads && row.FullName() == old.FullName() &&
 				newer.Run.ModeRank(row) >= f.Run.ModeRank(old)
 		}
@@ -124,8 +125,8 @@ func (f File) replacedBy(newer File) bool {
 	return true
 }
 
-func hasCounters(r *result.Run) bool {
-	return slices.ContainsFunc(r.Rows, func(row result.Row) bool { return len(row.Counters) > 0 })
+func hasCounters(r *measured.Run) bool {
+	return slices.ContainsFunc(r.Rows, func(row measured.Row) bool { return len(row.Counters) > 0 })
 }
 
 // IsFolder reports whether path is a folder.
@@ -146,7 +147,7 @@ func (f File) kind() string {
 	rates := ""
 	for i := range f.Run.Rows {
 		row := &f.Run.Rows[i]
-		if row.Variant == result.Reference {
+		if row.Variant == measured.Reference {
 			continue
 		}
 		if !slices.Contains(loads, row.Workload) {
@@ -169,7 +170,7 @@ func oneMachine(files []File) error {
 	if len(files) == 0 {
 		return errors.New("report: no result files: create some with xbench run")
 	}
-	a := measured(files)
+	a := leadingRun(files)
 	for _, b := range files {
 		if d := a.origin().Env.Differences(b.origin().Env); d != nil && b.Run != nil {
 			return fmt.Errorf("report: %s and %s are from different machines (%s): make a report for each", a.Path, b.Path, strings.Join(d[:min(len(d), 3)], "; "))
@@ -178,9 +179,9 @@ func oneMachine(files []File) error {
 	return nil
 }
 
-// measured returns the newest run, whose machine is that of the report; if there is none,
+// leadingRun returns the newest run, whose machine is that of the report; if there is none,
 // the newest file.
-func measured(files []File) File {
+func leadingRun(files []File) File {
 	if i := slices.IndexFunc(files, func(f File) bool { return f.Run != nil }); i >= 0 {
 		return files[i]
 	}

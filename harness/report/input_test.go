@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"xidlab/harness/report/sample"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 func TestOnlyCountersReplaceCounters(t *testing.T) {
@@ -12,7 +12,7 @@ func TestOnlyCountersReplaceCounters(t *testing.T) {
 		r := sample.Run(sample.Work{Workload: "txn", Threads: 1, Times: map[string]float64{"rwmutex": 40, "epoch": 20}})
 		for i := range r.Rows {
 			if r.Rows[i].Counters = nil; explained && r.Rows[i].Variant == "epoch" {
-				r.Rows[i].Counters = []result.Counter{{Name: "pushes", Value: 1}}
+				r.Rows[i].Counters = []measured.Counter{{Name: "pushes", Value: 1}}
 			}
 		}
 		return File{Run: r}

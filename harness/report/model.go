@@ -8,18 +8,18 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // A model is what the sections are made from.
 type model struct {
 	files       []File
-	runs        []*result.Run              // that compare variants; the main run is first
-	judged      []*result.Run              // of -costs, newest first
+	runs        []*measured.Run            // that compare variants; the main run is first
+	judged      []*measured.Run            // of -costs, newest first
 	variants    []Variant                  // that appear, in the order of the caller's, then of appearance
 	verdicts    map[string]map[string]Cell // by subject and kind of evidence
-	charts      map[*result.Run][]*plot.Chart
+	charts      map[*measured.Run][]*plot.Chart
 	predictions []*plot.Chart
 	drawn       int // figures
 }
@@ -37,7 +37,7 @@ type Options struct {
 func Excluded(files []File) []string { return newModel(files).failed() }
 
 func newModel(files []File) *model {
-	m := &model{files: slices.Clone(files), charts: map[*result.Run][]*plot.Chart{}}
+	m := &model{files: slices.Clone(files), charts: map[*measured.Run][]*plot.Chart{}}
 	slices.SortStableFunc(m.files, func(a, b File) int { return b.origin().Started.Compare(a.origin().Started) })
 	for _, f := range m.files {
 		switch {
@@ -90,12 +90,12 @@ func New(files []File, o Options) (*Report, error) {
 // byRelevance sorts runs, given newest first. It prefers complete runs, then the newest
 // code, runs that compare variants, runs without oversubscription, and
 // more workloads, variants, store cases and samples.
-func byRelevance(runs []*result.Run) []*result.Run {
+func byRelevance(runs []*measured.Run) []*measured.Run {
 	var newest evidence.Designs
 	for _, r := range runs {
 		newest = append(newest, r.Designs...)
 	}
-	score := func(r *result.Run) []int {
+	score := func(r *measured.Run) []int {
 		current, fits, samples, workloads := 0, 1, 0, map[string]bool{}
 		changed := func(v string) bool { return r.Designs.Changed(newest, v) }
 		if r.Xbench == runs[0].Xbench && !slices.ContainsFunc(r.Variants(), changed) {
@@ -114,7 +114,7 @@ func byRelevance(runs []*result.Run) []*result.Run {
 		}
 		return []int{complete, current, min(len(r.Variants()), 2), fits, len(workloads), len(r.Variants()), len(r.Store), samples}
 	}
-	return slices.SortedStableFunc(slices.Values(runs), func(a, b *result.Run) int { return slices.Compare(score(b), score(a)) })
+	return slices.SortedStableFunc(slices.Values(runs), func(a, b *measured.Run) int { return slices.Compare(score(b), score(a)) })
 }
 
 // name finds the variants that appear.
@@ -125,7 +125,7 @@ func (m *model) name(known []Variant) {
 			continue
 		}
 		for i := range f.Run.Rows {
-			if v := f.Run.Rows[i].Variant; v != result.Reference && !slices.Contains(seen, v) {
+			if v := f.Run.Rows[i].Variant; v != measured.Reference && !slices.Contains(seen, v) {
 				seen = append(seen, v)
 			}
 		}
@@ -164,7 +164,7 @@ func (m *model) variantNames() (names []string) {
 }
 
 func (m *model) subtitle() string {
-	f := measured(m.files)
+	f := leadingRun(m.files)
 	if len(m.runs) > 0 {
 		f = File{Run: m.runs[0]}
 	}

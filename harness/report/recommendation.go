@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"time"
 
-	"xidlab/harness/result"
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"
 )
@@ -49,7 +49,7 @@ func (m *model) recommend(r *Report, only []string) {
 		main := m.runs[0]
 		r.Caveats = append(r.Caveats, literal("Based on the run of "+main.Started.UTC().Format(time.DateTime)+" UTC, the most complete of "+strconv.Itoa(len(m.runs))+" runs."))
 	}
-	if slices.IndexFunc(m.runs, func(run *result.Run) bool { return run.Partial }) > 0 {
+	if slices.IndexFunc(m.runs, func(run *measured.Run) bool { return run.Partial }) > 0 {
 		r.Caveats = append(r.Caveats, "Another run in this report is incomplete.")
 	}
 	if names := m.unchecked(); len(names) > 0 {

@@ -11,6 +11,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"
 )
@@ -21,7 +22,7 @@ func TestRecommendation(t *testing.T) {
 	for _, c := range []struct {
 		name         string
 		work         sample.Work
-		alter        func(*result.Run)
+		alter        func(*measured.Run)
 		start, later string
 	}{
 		{"a clear winner", sample.Work{Times: three}, nil, "Choose epoch:", "4.58× the throughput of rwmutex"},
@@ -33,10 +34,10 @@ func TestRecommendation(t *testing.T) {
 		{"external load", sample.Work{Times: three, Disturbed: 20}, nil, "Choose epoch:", "unreliable"},
 		{"no overlap", sample.Work{Times: three, Apart: 20}, nil, "Choose epoch:", "unreliable"},
 		{"one variant", sample.Work{Times: two(0, 20)}, nil, "No comparison", "epoch"},
-		{"partial", sample.Work{Times: three}, func(r *result.Run) { r.Partial = true }, "No recommendation", "incomplete"},
-		{"paced", sample.Work{Times: three}, func(r *result.Run) { r.Facts.Paced = true }, "No recommendation", "pace"},
-		{"one CPU", sample.Work{Times: three}, func(r *result.Run) { r.Env.Allowed, r.Env.Online, r.Env.GOMAXPROCS = "0", "0", 1 }, "Choose epoch:", "The threads shared CPUs"},
-		{"an exception", sample.Work{Times: two(40, 20)}, func(r *result.Run) {
+		{"partial", sample.Work{Times: three}, func(r *measured.Run) { r.Partial = true }, "No recommendation", "incomplete"},
+		{"paced", sample.Work{Times: three}, func(r *measured.Run) { r.Facts.Paced = true }, "No recommendation", "pace"},
+		{"one CPU", sample.Work{Times: three}, func(r *measured.Run) { r.Env.Allowed, r.Env.Online, r.Env.GOMAXPROCS = "0", "0", 1 }, "Choose epoch:", "The threads shared CPUs"},
+		{"an exception", sample.Work{Times: two(40, 20)}, func(r *measured.Run) {
 			sample.Add(r, sample.Work{Workload: "txn", Threads: 1, Times: two(20, 30)})
 		}, "Choose epoch:", "0.67× (±3%) that of rwmutex (txn, 1 thread)"},
 	} {
@@ -172,14 +173,14 @@ func TestOnlyTheSameProgramClearsAViolation(t *testing.T) {
 }
 
 func TestWhichRunDecides(t *testing.T) {
-	run := func(times map[string]float64) *result.Run {
+	run := func(times map[string]float64) *measured.Run {
 		return sample.Run(sample.Work{Workload: "txn", Threads: 2, Times: times})
 	}
 	full, interrupted, failed := run(three), run(three), run(three)
 	interrupted.Partial, failed.Partial = true, true
 	failed.Failures = []evidence.Failure{{Variant: "epoch", Workload: "txn", Threads: 2, Error: "lost commit"}}
 	for name, c := range map[string]struct {
-		newer, older *result.Run
+		newer, older *measured.Run
 		want         string
 	}{
 		"repeated":    {run(map[string]float64{"rwmutex": 10, "sharded": 50, "epoch": 50}), full, "Choose rwmutex"},

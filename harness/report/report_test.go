@@ -10,16 +10,17 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"xidlab/harness/costs"
 	"xidlab/harness/report/sample"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 var known = []Variant{{Name: "rwmutex", Summary: "one lock", Snapshot: "a copy", Order: "real time"}, {Name: "epoch", Summary: "a clock", Snapshot: "one number", Order: "in blocks"},
 	{Name: "epoch-ordered", If: "xids have to be in the order of begins"}}
 
 // of makes the report of runs.
-func of(t *testing.T, runs ...*result.Run) *Report {
+func of(t *testing.T, runs ...*measured.Run) *Report {
 	t.Helper()
 	var files []File
 	for i, r := range runs {
@@ -107,7 +108,7 @@ func TestBroadestFirst(t *testing.T) {
 // TestOnlyCosts: a report of one file of any kind has all sections, and says how to fill
 // the others.
 func TestOnlyCosts(t *testing.T) {
-	files := map[string]File{"costs": {Path: "c.json", Run: sample.Costs()}, "run": {Path: "r.json", Run: sample.Full()}, "empty": {Path: "e.json", Run: sample.Run()}}
+	files := map[string]File{"costs": {Path: "c.json", Run: sample.Costs(costs.Workloads())}, "run": {Path: "r.json", Run: sample.Full()}, "empty": {Path: "e.json", Run: sample.Run()}}
 	for _, e := range sample.Evidence() {
 		files[e.Kind] = File{Path: e.Kind + ".json", Evidence: e}
 	}
@@ -161,7 +162,7 @@ func TestOnlyCosts(t *testing.T) {
 // TestMarkdownFits: a pull request takes it, however much there is; what is left out is
 // said, and no section is.
 func TestMarkdownFits(t *testing.T) {
-	files := []File{{Path: "r.json", Run: sample.Full()}, {Path: "c.json", Run: sample.Costs()}}
+	files := []File{{Path: "r.json", Run: sample.Full()}, {Path: "c.json", Run: sample.Costs(costs.Workloads())}}
 	for _, e := range sample.Evidence() {
 		if e.Mutants != nil {
 			for i := range 1000 {
@@ -200,7 +201,7 @@ func TestMarkdownFits(t *testing.T) {
 // TestCommands: beside each figure and table of data stands how to make it, without
 // the folder that it once was written to.
 func TestCommands(t *testing.T) {
-	files := []File{{Path: "r.json", Run: sample.Full()}, {Path: "c.json", Run: sample.Costs()}}
+	files := []File{{Path: "r.json", Run: sample.Full()}, {Path: "c.json", Run: sample.Costs(costs.Workloads())}}
 	for _, e := range sample.Evidence() {
 		files = append(files, File{Path: e.Kind + ".json", Evidence: e})
 	}

@@ -3,9 +3,9 @@ package report
 import (
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // A workload opens the report only if it has so many thread counts, on a machine with so many usable CPUs.
@@ -34,8 +34,8 @@ func (m *model) curve(excluded []string) *Figure {
 
 // curveRows returns the comparable cases of the headline mode whose workload and variant have at least so many
 // thread counts.
-func curveRows(r *result.Run, least int) (rows []result.Row) {
-	line := func(row *result.Row) [2]string { return [2]string{row.FullName(), row.Variant} }
+func curveRows(r *measured.Run, least int) (rows []measured.Row) {
+	line := func(row *measured.Row) [2]string { return [2]string{row.FullName(), row.Variant} }
 	headline, counts := r.Headline(), map[[2]string]int{}
 	for _, row := range headline {
 		counts[line(row)]++
@@ -49,11 +49,11 @@ func curveRows(r *result.Run, least int) (rows []result.Row) {
 }
 
 // fits returns the table of the Universal Scalability Law for the first run with enough thread counts, or nothing.
-func fits(runs ...*result.Run) []Block {
+func fits(runs ...*measured.Run) []Block {
 	for _, r := range runs {
 		curves := *r
 		curves.Rows = curveRows(r, stats.MinPoints)
-		all := slices.DeleteFunc(curves.Scalings(), func(s result.Scaling) bool {
+		all := slices.DeleteFunc(curves.Scalings(), func(s measured.Scaling) bool {
 			return len(s.Threads) < stats.MinPoints // a fit ignores the counts above the number of CPUs
 		})
 		if len(all) == 0 {
@@ -79,7 +79,7 @@ func fits(runs ...*result.Run) []Block {
 }
 
 // fitTexts returns σ, κ and the peak. It does not locate a peak beyond the measured counts.
-func fitTexts(s result.Scaling) [3]string {
+func fitTexts(s measured.Scaling) [3]string {
 	if s.Fit == nil {
 		return [3]string{"–", "–", "–"}
 	}

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
 // machine returns a synthetic default run with four variants.
-func machine(cpus int) *result.Run {
+func machine(cpus int) *measured.Run {
 	r := scorecardtest.Machine(cpus)
 	return r.Without(r.Variants()[4:])
 }
@@ -20,9 +20,9 @@ func machine(cpus int) *result.Run {
 func TestCurveFollowsTheVerdict(t *testing.T) {
 	old, ends := machine(4), machine(4)
 	old.Curve, ends.Curve = nil, nil
-	ends.Rows = slices.DeleteFunc(ends.Rows, func(row result.Row) bool { return row.Workload == "txn" })
+	ends.Rows = slices.DeleteFunc(ends.Rows, func(row measured.Row) bool { return row.Workload == "txn" })
 	saved := regexp.MustCompile(`data-file="([^"]*)\.svg"`)
-	for run, want := range map[*result.Run]string{
+	for run, want := range map[*measured.Run]string{
 		machine(1): "[scorecard]", machine(12): "[scorecard scaling]", machine(64): "[scorecard scaling]",
 		machine(192): "[scorecard scaling]", old: "[scorecard throughput-txn]", ends: "[scorecard]",
 	} {
@@ -70,7 +70,7 @@ func TestFitsAreInTables(t *testing.T) {
 
 func TestReportNamesTheCPUsInUse(t *testing.T) {
 	r, md := machine(1), new(strings.Builder)
-	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-63", "0-63", 64, result.RunFacts{Procs: 1}
+	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-63", "0-63", 64, measured.RunFacts{Procs: 1}
 	if err := WriteMarkdown(md, of(t, r)); err != nil {
 		t.Fatal(err)
 	}

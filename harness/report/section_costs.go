@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"xidlab/harness/costs"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // costs compares the cost of each operation with its performance target.
@@ -17,7 +17,7 @@ func (m *model) costs() *Section {
 		"Targets are multiples of the costs of this machine's primitive operations: F1 is an uncontended fetch-and-add, C an interface call, R a load and compare, L a cache-line transfer. A missed target does not mean that another variant is faster.", blocks)
 }
 
-func targets(r *result.Run) *Table {
+func targets(r *measured.Run) *Table {
 	t := &Table{Caption: "Thread time per operation against its performance target.", Command: commandOf(r)}
 	t.column("Variant", "Operation")
 	t.figures("Threads", "ns", "B/op", "Target", "Ratio to target")
@@ -43,12 +43,12 @@ func targets(r *result.Run) *Table {
 	return t
 }
 
-func references(r *result.Run) *Table {
+func references(r *measured.Run) *Table {
 	t := &Table{Caption: "Machine primitives in the same run. ? marks an unreliable measurement."}
 	t.column("Primitive")
 	t.figures("Threads", "ns")
 	for i := range r.Rows {
-		if row := &r.Rows[i]; row.Variant == result.Reference && len(row.Slices) > 0 {
+		if row := &r.Rows[i]; row.Variant == measured.Reference && len(row.Slices) > 0 {
 			f := r.Figures(row)
 			ns := flagged(digits(f.NsPerOp.Median)+" ± "+percent(f.NsPerOp.Spread()), r.Unreliable(row))
 			t.Rows = append(t.Rows, Row{Cells: append(plain(code(row.Workload), whole(row.Threads)), ns)})

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
@@ -22,7 +22,7 @@ func (m *model) otherRuns() *Section {
 func (m *model) response() *Section {
 	return m.measuredSection("response", "Response times", "xbench run -rate RATES",
 		"At a fixed rate, response time counts from a request's scheduled start, which avoids coordinated omission.",
-		m.figures("response"), m.measures("", "Response time: "+percentilesLegend, func(r *result.Run, row *result.Row) (list []measure) {
+		m.figures("response"), m.measures("", "Response time: "+percentilesLegend, func(r *measured.Run, row *measured.Row) (list []measure) {
 			for _, x := range row.Responses {
 				c := percentiles(x.Latency, r.Disturbed(row, x.Slices...))
 				if x.Saturated() {
@@ -57,7 +57,7 @@ func (m *model) collector() *Section {
 
 func (m *model) counters() *Section {
 	var meanings Terms
-	blocks := m.measures("", "Events per 1000 operations. A gauge is the value at the end of a sample.", func(_ *result.Run, row *result.Row) (list []measure) {
+	blocks := m.measures("", "Events per 1000 operations. A gauge is the value at the end of a sample.", func(_ *measured.Run, row *measured.Row) (list []measure) {
 		for _, c := range row.Counters {
 			if term := (Term{literal(c.Name), literal(c.Meaning)}); !slices.Contains(meanings, term) {
 				meanings = append(meanings, term)
@@ -94,7 +94,7 @@ func (m *model) glossary() *Section {
 				continue
 			}
 			seen[name] = true
-			if row.Facts.Kind == result.KindTrace {
+			if row.Facts.Kind == measured.KindTrace {
 				terms = append(terms, Term{code(name), "replay of a recorded trace"})
 			} else if l, _ := oltp.Find(name); l != nil {
 				terms = append(terms, Term{code(name), literal(l.Summary())})

@@ -7,12 +7,13 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // machine describes the machine and the result files.
 func (m *model) machine() *Section {
 	s := &Section{ID: "machine", Title: "Machine and result files"}
-	e := measured(m.files).origin().Env
+	e := leadingRun(m.files).origin().Env
 	procs := e.GOMAXPROCS
 	if len(m.runs) > 0 {
 		procs = m.runs[0].Procs()
@@ -64,7 +65,7 @@ func (m *model) listFiles(machine evidence.Env) *Table {
 	return t
 }
 
-func unreliableCases(r *result.Run) Text {
+func unreliableCases(r *measured.Run) Text {
 	rows, n := r.Measured(), 0
 	for _, row := range rows {
 		if r.Unreliable(row) {

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // measuredSection returns a section with an introduction and its blocks, or with the
@@ -39,7 +39,7 @@ func (m *model) latency() *Section {
 	}
 	return m.measuredSection("latency", "Tail latency", "xbench run",
 		"Sampled calls. Times of a few nanoseconds are below the timer's resolution. `xbench plot -kind latency` draws every workload.",
-		plots, m.measures("Percentiles on every workload", "Latency: "+percentilesLegend, func(_ *result.Run, row *result.Row) (list []measure) {
+		plots, m.measures("Percentiles on every workload", "Latency: "+percentilesLegend, func(_ *measured.Run, row *measured.Row) (list []measure) {
 			for _, l := range row.Latencies {
 				if _, ok := l.At(0.5); ok {
 					list = append(list, measure{l.Op, percentiles(l, row.DoubtfulLatencies())})
@@ -53,7 +53,7 @@ func (m *model) memory() *Section {
 	return m.measuredSection("memory", "Memory", "xbench run",
 		"Retained memory is the growth of the live heap during one short sample. It includes memory that a variant frees later.",
 		m.figures("memory-bytes", "memory-retained"),
-		m.measures("Allocations on every workload", "Heap allocations per operation.", func(_ *result.Run, row *result.Row) []measure {
+		m.measures("Allocations on every workload", "Heap allocations per operation.", func(_ *measured.Run, row *measured.Row) []measure {
 			if row.AllocsPerOp < 0 {
 				return nil
 			}

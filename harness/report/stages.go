@@ -4,13 +4,13 @@ import (
 	"slices"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"
 )
 
 // shortPasses returns the verdicts of the checks that r passed with the code in designs.
-func shortPasses(r *result.Run, designs evidence.Designs) map[string]Cell {
+func shortPasses(r *measured.Run, designs evidence.Designs) map[string]Cell {
 	if r == nil {
 		return nil
 	}
@@ -29,7 +29,7 @@ func openViolations(f File, newer []File) []verdict.Violation {
 	if f.Run == nil {
 		return nil
 	}
-	return slices.DeleteFunc(verdict.Violations(&result.Run{Stages: f.Run.Stages}), func(v verdict.Violation) bool {
+	return slices.DeleteFunc(verdict.Violations(&measured.Run{Stages: f.Run.Stages}), func(v verdict.Violation) bool {
 		return slices.ContainsFunc(newer, func(n File) bool {
 			if n.Run == nil {
 				return n.Evidence.Check != nil && verdicts(n.Evidence)[v.Variant].Mark == Good
@@ -55,9 +55,9 @@ func openExclusions(f File, newer []File) []string {
 }
 
 // coversStages reports whether newer has the stages of old, with endurance runs at least as demanding.
-func coversStages(newer, old *result.Run) bool {
+func coversStages(newer, old *measured.Run) bool {
 	for _, e := range old.Endurance {
-		if !slices.ContainsFunc(newer.Endurance, func(n result.Endurance) bool {
+		if !slices.ContainsFunc(newer.Endurance, func(n measured.Endurance) bool {
 			return n.Variant == e.Variant && n.Planned >= e.Planned && n.Goroutines >= e.Goroutines
 		}) {
 			return false

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
 )
@@ -59,25 +59,25 @@ func TestFindingsOfOlderRuns(t *testing.T) {
 
 func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 	// with gives each case of the store the values of a parameter. With named, these are the user's workloads.
-	with := func(named bool, key string, values ...string) *result.Run {
+	with := func(named bool, key string, values ...string) *measured.Run {
 		run := scorecardtest.Run(scorecardtest.Three()...)
 		for _, value := range values {
 			for _, row := range run.Store {
-				row.Params = append(slices.Clone(row.Params), result.Param{Key: key, Value: value})
+				row.Params = append(slices.Clone(row.Params), measured.Param{Key: key, Value: value})
 				if key == "hold" {
-					row.Metrics = []result.Metric{{Name: verdict.HeapGrowth, Value: 9}, {Name: "retained-versions"}}
+					row.Metrics = []measured.Metric{{Name: verdict.HeapGrowth, Value: 9}, {Name: "retained-versions"}}
 				}
 				run.Work = append(run.Work, row)
 			}
 		}
 		if named {
-			run.Rows, run.Stages = run.Work, result.Stages{Facts: result.RunFacts{Named: true}}
+			run.Rows, run.Stages = run.Work, measured.Stages{Facts: measured.RunFacts{Named: true}}
 			run.Facts.Swept = when(len(values) > 1, key)
 		}
 		return run
 	}
 	saved := regexp.MustCompile(`data-file="([^"]*)\.svg"`)
-	for run, want := range map[*result.Run]string{
+	for run, want := range map[*measured.Run]string{
 		with(false, "work", "0", "20us"): "scorecard sweep-work-mean", with(true, "work", "20us"): "scorecard",
 		with(true, "work", "0", "20us"): "sweep-work-baseline", with(true, "ops", "2", "8"): "length-baseline",
 		with(true, "hold", "1s"): "reader-heap scorecard",

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // A measure is one named value of a benchmark case.
@@ -17,18 +17,18 @@ type measure struct {
 // measures returns a table with a row for each workload and measure and a column for
 // each variant that has such a measure, or nothing without data. Each workload comes from the first run that
 // has data for it, with the most threads and in the mode closest to the headline.
-func (m *model) measures(fold string, caption Text, of func(*result.Run, *result.Row) []measure) []Block {
+func (m *model) measures(fold string, caption Text, of func(*measured.Run, *measured.Row) []measure) []Block {
 	t := &Table{Fold: fold, Caption: caption}
 	t.column("Workload", "Conditions", "Measure")
 	t.variant(slices.DeleteFunc(m.variantNames(), func(variant string) bool {
-		return !slices.ContainsFunc(m.runs, func(r *result.Run) bool {
-			return slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Variant == variant && len(of(r, &row)) > 0 })
+		return !slices.ContainsFunc(m.runs, func(r *measured.Run) bool {
+			return slices.ContainsFunc(r.Rows, func(row measured.Row) bool { return row.Variant == variant && len(of(r, &row)) > 0 })
 		})
 	})...)
 	seen := map[string]bool{}
 	for _, r := range m.runs {
-		rows := slices.DeleteFunc(r.Comparable(), func(row *result.Row) bool { return seen[row.FullName()] || len(of(r, row)) == 0 })
-		best := map[string]*result.Row{}
+		rows := slices.DeleteFunc(r.Comparable(), func(row *measured.Row) bool { return seen[row.FullName()] || len(of(r, row)) == 0 })
+		best := map[string]*measured.Row{}
 		for _, row := range rows {
 			b := best[row.FullName()]
 			if b == nil || cmp.Or(row.Threads-b.Threads, r.ModeRank(row)-r.ModeRank(b)) > 0 {
@@ -54,13 +54,13 @@ func (m *model) measures(fold string, caption Text, of func(*result.Run, *result
 	return []Block{t}
 }
 
-func conditions(row *result.Row) Text {
+func conditions(row *measured.Row) Text {
 	return literal(format.Plural(row.Threads, "thread") + ", " + row.Mode())
 }
 
 // metrics selects metrics of a row. Its arguments are pairs of name and label.
-func metrics(pairs ...string) func(*result.Run, *result.Row) []measure {
-	return func(_ *result.Run, row *result.Row) (list []measure) {
+func metrics(pairs ...string) func(*measured.Run, *measured.Row) []measure {
+	return func(_ *measured.Run, row *measured.Row) (list []measure) {
 		for pair := range slices.Chunk(pairs, 2) {
 			if x, ok := row.Metric(pair[0]); ok {
 				list = append(list, measure{pair[1], Cell{Text: counted(x)}})
@@ -72,7 +72,7 @@ func metrics(pairs ...string) func(*result.Run, *result.Row) []measure {
 
 const percentilesLegend = "p50 / p99 / p99.9. A dash means too few samples; ? marks an unreliable measurement."
 
-func percentiles(l result.Latency, unreliable bool) Cell {
+func percentiles(l measured.Latency, unreliable bool) Cell {
 	at := func(q float64) string {
 		if ns, ok := l.At(q); ok {
 			return nanoseconds(ns)

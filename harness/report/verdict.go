@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 const historyCheck = "xbench check -save results"
@@ -187,7 +187,7 @@ func openFailures(f File, newer []File) []evidence.Failure {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(f.Run.Failures), func(x evidence.Failure) bool {
-		passes := func(row *result.Row) bool {
+		passes := func(row *measured.Row) bool {
 			return row.Variant == x.Variant && row.Threads >= x.Threads && row.FullName() == x.Workload
 		}
 		return slices.ContainsFunc(newer, func(n File) bool {

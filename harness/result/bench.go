@@ -10,6 +10,8 @@ import (
 	"strings"
 	"unicode"
 
+	"xidlab/internal/measured"
+
 	"golang.org/x/perf/benchfmt"
 )
 
@@ -21,7 +23,7 @@ import (
 // only the machine, because benchstat compares only results whose configuration lines are equal.
 // Comments at the top describe the run. Metrics and Go GC statistics are on the first line of
 // their benchmark case; latencies are only in the JSON file.
-func WriteBench(w io.Writer, r *Run) error {
+func WriteBench(w io.Writer, r *measured.Run) error {
 	buf := bufio.NewWriter(w)
 	state := "complete"
 	if r.Partial {
@@ -33,7 +35,7 @@ func WriteBench(w io.Writer, r *Run) error {
 		fmt.Fprintf(buf, "# %q violated the contract, so this file leaves out its samples.\n", variant)
 	}
 	r = r.Without(r.Failed())
-	for _, sentence := range append(r.Designs.Notes(r.Variants()), r.incomparable()...) {
+	for _, sentence := range append(r.Designs.Notes(r.Variants()), r.Incomparable()...) {
 		fmt.Fprintln(buf, "#", sentence)
 	}
 
@@ -49,8 +51,8 @@ func WriteBench(w io.Writer, r *Run) error {
 		}
 	}
 	fmt.Fprintln(buf)
-	config := r.benchConfig()
-	for _, row := range r.benchRows() {
+	config := benchConfig(r)
+	for _, row := range benchRows(r) {
 		// Always with the suffix, so that a name that ends in -4 is not
 		// taken for one.
 		name := benchfmt.Name(row.Name() + "-" + strconv.Itoa(max(r.Env.GOMAXPROCS, 1)))
@@ -61,10 +63,10 @@ func WriteBench(w io.Writer, r *Run) error {
 			}
 			add(s.NsPerOp(), "ns/op")
 			add(s.Rate(), "ops/s")
-			if row.BytesPerOp != notMeasured {
+			if row.BytesPerOp != measured.NotMeasured {
 				add(row.BytesPerOp, "B/op")
 			}
-			if row.AllocsPerOp != notMeasured {
+			if row.AllocsPerOp != measured.NotMeasured {
 				add(row.AllocsPerOp, "allocs/op")
 			}
 			if n == 0 {
@@ -97,25 +99,25 @@ func unit(name string) string {
 
 // benchRows returns the rows with those of the baseline first, because benchstat
 // compares with the column that it sees first, and the reference rows last.
-func (r *Run) benchRows() []*Row {
-	rank := func(row *Row) int {
+func benchRows(r *measured.Run) []*measured.Row {
+	rank := func(row *measured.Row) int {
 		switch row.Variant {
-		case r.baseline():
+		case r.BaselineName():
 			return 0
-		case Reference:
+		case measured.Reference:
 			return 2
 		}
 		return 1
 	}
-	rows := make([]*Row, len(r.Rows))
+	rows := make([]*measured.Row, len(r.Rows))
 	for i := range rows {
 		rows[i] = &r.Rows[i]
 	}
-	slices.SortStableFunc(rows, func(a, b *Row) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(rows, func(a, b *measured.Row) int { return rank(a) - rank(b) })
 	return rows
 }
 
-func (r *Run) benchConfig() []benchfmt.Config {
+func benchConfig(r *measured.Run) []benchfmt.Config {
 	e := r.Env
 	var config []benchfmt.Config
 	for _, c := range [][2]string{

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 
 	"golang.org/x/perf/benchfmt"
@@ -28,7 +29,7 @@ func TestBenchGolden(t *testing.T) {
 func TestMetricsAreUnits(t *testing.T) {
 	r := sampleRun()
 	r.Rows = r.Rows[:1]
-	r.Rows[0].Metrics = []Metric{{"retained-B/op", 12.5}, {"odd one", 1}}
+	r.Rows[0].Metrics = []measured.Metric{{"retained-B/op", 12.5}, {"odd one", 1}}
 	var b strings.Builder
 	if err := WriteBench(&b, &r); err != nil {
 		t.Fatal(err)
@@ -56,8 +57,8 @@ func TestTablesGolden(t *testing.T) {
 // TestBenchReadable reads the file as benchstat does.
 func TestBenchReadable(t *testing.T) {
 	r := sampleRun()
-	r.Rows[0].Workload, r.Rows[0].Params = "trace: odd name/with-4", []Param{{"a key", "x/y=z 1"}}
-	r.Rows[0].Metrics = []Metric{{"horizon lag xids", 3}}
+	r.Rows[0].Workload, r.Rows[0].Params = "trace: odd name/with-4", []measured.Param{{"a key", "x/y=z 1"}}
+	r.Rows[0].Metrics = []measured.Metric{{"horizon lag xids", 3}}
 	var b bytes.Buffer
 	if err := WriteBench(&b, &r); err != nil {
 		t.Fatal(err)
@@ -109,12 +110,12 @@ func TestBenchReadable(t *testing.T) {
 // TestBenchOrder: benchstat compares with the first column that it meets.
 func TestBenchOrder(t *testing.T) {
 	r := sampleRun()
-	rows := r.benchRows()
+	rows := benchRows(r)
 	if len(rows) != len(r.Rows) {
 		t.Fatalf("%d of %d rows", len(rows), len(r.Rows))
 	}
 	variants := slices.Compact([]string{rows[0].Variant, rows[3].Variant, rows[len(rows)-1].Variant})
-	if variants[0] != Baseline || variants[len(variants)-1] != Reference {
+	if variants[0] != measured.Baseline || variants[len(variants)-1] != measured.Reference {
 		t.Errorf("the order begins with %s and ends with %s", variants[0], variants[len(variants)-1])
 	}
 }
@@ -124,7 +125,7 @@ func TestBenchOrder(t *testing.T) {
 func TestBenchConfigIsTheMachines(t *testing.T) {
 	a, b := sampleRun(), sampleRun()
 	b.Seed, b.Xbench, b.Started, b.Partial = 99, "v9", b.Started.AddDate(1, 0, 0), true
-	one, other := a.benchConfig(), b.benchConfig()
+	one, other := benchConfig(a), benchConfig(b)
 	if !slices.EqualFunc(one, other, func(x, y benchfmt.Config) bool { return x.Key == y.Key && bytes.Equal(x.Value, y.Value) }) {
 		t.Errorf("%v differs from %v", one, other)
 	}

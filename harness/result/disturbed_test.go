@@ -3,13 +3,15 @@ package result
 import (
 	"testing"
 	"time"
+
+	"xidlab/internal/measured"
 )
 
 // waiting returns a sample of 5 ms in which some of n pinned workers each wait so long for a CPU.
-func waiting(n, some int, wait time.Duration) Slice {
+func waiting(n, some int, wait time.Duration) measured.Slice {
 	const wall = 5 * time.Millisecond
-	c := Contamination{RunDelay: time.Duration(some) * wait, CoRun: 1 - float64(wait)/float64(wall)}
-	return Slice{Ops: 1, Seconds: wall.Seconds(), WorkerOps: make([]int64, n), Contamination: c}
+	c := measured.Contamination{RunDelay: time.Duration(some) * wait, CoRun: 1 - float64(wait)/float64(wall)}
+	return measured.Slice{Ops: 1, Seconds: wall.Seconds(), WorkerOps: make([]int64, n), measured.Contamination: c}
 }
 
 func TestDisturbanceIsAShare(t *testing.T) {
@@ -31,29 +33,29 @@ func TestDisturbanceIsAShare(t *testing.T) {
 }
 
 func TestWaitsByDesign(t *testing.T) {
-	waited := Contamination{CoRun: 0.4, RunDelay: 60 * time.Millisecond}
+	waited := measured.Contamination{CoRun: 0.4, RunDelay: 60 * time.Millisecond}
 	for name, c := range map[string]struct {
-		row                   Row
+		row                   measured.Row
 		cpus                  int // recorded in the sample
 		unpinned              bool
 		contaminated, isApart int // on an idle machine
 	}{
-		"pinned":                 {Row{Threads: 2, Pinned: true}, 0, true, 1, 1},
-		"unpinned":               {Row{Threads: 2}, 0, false, 1, 1},
-		"a variant that waits":   {Row{Threads: 2}, 0, true, 0, 1},
-		"more threads than CPUs": {Row{Threads: 256}, 0, false, 0, 0},
-		"few CPUs of many":       {Row{Threads: 2, Pinned: true}, 1, false, 0, 0},
-		"the store":              {Row{Threads: 1, Facts: RowFacts{Kind: KindStore}}, 0, false, 0, 0},
+		"pinned":                 {measured.Row{Threads: 2, Pinned: true}, 0, true, 1, 1},
+		"unpinned":               {measured.Row{Threads: 2}, 0, false, 1, 1},
+		"a variant that waits":   {measured.Row{Threads: 2}, 0, true, 0, 1},
+		"more threads than CPUs": {measured.Row{Threads: 256}, 0, false, 0, 0},
+		"few CPUs of many":       {measured.Row{Threads: 2, Pinned: true}, 1, false, 0, 0},
+		"the store":              {measured.Row{Threads: 1, Facts: measured.RowFacts{Kind: measured.KindStore}}, 0, false, 0, 0},
 	} {
-		r, s := sampleRun(), Slice{Ops: 1, Seconds: 0.05, WorkerOps: make([]int64, c.row.Threads), CPUs: c.cpus}
+		r, s := sampleRun(), measured.Slice{Ops: 1, Seconds: 0.05, WorkerOps: make([]int64, c.row.Threads), CPUs: c.cpus}
 		s.Contamination, r.Unpinned = waited, c.unpinned
-		c.row.Slices = []Slice{s}
+		c.row.Slices = []measured.Slice{s}
 		if f := r.Figures(&c.row); f.Contaminated != c.contaminated || f.Apart != c.isApart ||
 			r.Disturbed(&c.row, s) != (c.contaminated+c.isApart > 0) {
 			t.Errorf("%s: %d contaminated, %d apart", name, f.Contaminated, f.Apart)
 		}
 		stolen := s
-		if stolen.Contamination = (Contamination{CoRun: 1, Steal: 30 * time.Millisecond}); !r.Disturbed(&c.row,
+		if stolen.Contamination = (measured.Contamination{CoRun: 1, Steal: 30 * time.Millisecond}); !r.Disturbed(&c.row,
 			stolen) {
 			t.Errorf("%s: the hypervisor disturbs nothing", name)
 		}

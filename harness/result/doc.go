@@ -1,9 +1,7 @@
-// Package result defines the results of a benchmark run, with their files, statistics and tables.
+// Package result reads and writes the stored files: runs, and the evidence of the other commands.
 //
-// A [Run] is one invocation of xbench run on one machine. It has a [Row], or benchmark case, for each
-// combination of workload, variant, parameters and thread count. A row holds the raw samples, each a
-// [Slice]. A [Recorder] writes a run as it progresses, [Load] reads it back, and [Run.Figures] and
-// [WriteTables] summarize it.
+// [Load] takes the path of a run, and returns it in today's form. A [Recorder] writes a run as it progresses, and
+// [WriteTables] prints its cases. The packages measured and evidence have the types. Read load.go first.
 //
 // # Files
 //

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/measured"
 )
 
 func TestFingerprint(t *testing.T) {
@@ -57,7 +58,7 @@ func TestUnnamedProcessor(t *testing.T) {
 			"fingerprint":         old.Fingerprint() == named.Fingerprint(),
 			"old against new":     old.Differences(named) == nil,
 			"new against old":     named.Differences(old) == nil,
-			"lines for benchstat": reflect.DeepEqual((&Run{Env: old}).benchConfig(), (&Run{Env: named}).benchConfig()),
+			"lines for benchstat": reflect.DeepEqual((&measured.Run{Env: old}).benchConfig(), (&measured.Run{Env: named}).benchConfig()),
 		} {
 			if same != c.same {
 				t.Errorf("%s with kernel %s, %s: equal is %v", c.os, c.kernel, what, same)

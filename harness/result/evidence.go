@@ -13,6 +13,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/atomicfile"
+	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
 )
 
@@ -28,7 +29,7 @@ func LoadEvidence(path string) (*evidence.File, error) {
 
 // Open reads a benchmark run or an [evidence.File]. For a run, path may name its .json or its .bench file. A
 // JSON file may be compressed.
-func Open(path string) (*Run, *evidence.File, error) {
+func Open(path string) (*measured.Run, *evidence.File, error) {
 	file := path
 	if _, err := os.Stat(path); err != nil || textfile.Ext(path) == ".bench" {
 		file = Locate(path)
@@ -55,14 +56,14 @@ type Origin struct {
 }
 
 // OriginOf returns the origin of the run or file that [Open] returned.
-func OriginOf(run *Run, f *evidence.File) Origin {
+func OriginOf(run *measured.Run, f *evidence.File) Origin {
 	if run != nil {
 		return Origin{run.Xbench, run.Command, run.Started, run.Finished, run.Partial, run.Env}
 	}
 	return Origin{f.Xbench, f.Command, f.Started, f.Finished, f.Partial, f.Env}
 }
 
-func decodeAny(path string, raw []byte) (*Run, *evidence.File, error) {
+func decodeAny(path string, raw []byte) (*measured.Run, *evidence.File, error) {
 	h, err := ReadHeader(path, raw)
 	switch {
 	case err != nil:

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 )
 
@@ -107,7 +108,7 @@ func TestEvidenceRoundTrip(t *testing.T) {
 // TestOpen tells runs from evidence.
 func TestOpen(t *testing.T) {
 	dir := t.TempDir()
-	rec, err := Create(dir, Run{Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Env: sampleEnv})
+	rec, err := Create(dir, measured.Run{Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Env: sampleEnv})
 	if err != nil {
 		t.Fatal(err)
 	}

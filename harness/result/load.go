@@ -7,21 +7,20 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"unicode"
 
 	"xidlab/internal/limit"
+	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
 )
 
 // Load reads a run that this package wrote. path may name the run's .json file, which may be
 // compressed, or its .bench file. An error says whether the file is missing, is damaged, was not
 // written by xbench, or has another schema version.
-func Load(path string) (*Run, error) {
+func Load(path string) (*measured.Run, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return nil, fmt.Errorf("read results: %s is a folder: name a result file in it", path)
 	}
@@ -81,9 +80,9 @@ func Locate(path string) string {
 }
 
 // Decode parses a run from the content of a JSON file. It uses path only in error messages.
-func Decode(path string, raw []byte) (*Run, error) {
+func Decode(path string, raw []byte) (*measured.Run, error) {
 	var file struct {
-		Run
+		measured.Run
 		Kind string `json:"kind"`
 	}
 	invalid := json.Unmarshal(raw, &file, textfile.JSON)
@@ -97,82 +96,17 @@ func Decode(path string, raw []byte) (*Run, error) {
 	switch {
 	case h.Kind != "":
 		return nil, fmt.Errorf("read results: %s has the kind %q and is not a benchmark run: xbench report reads it", path, h.Kind)
-	case h.Schema != Schema:
-		return nil, WrongSchema(path, h.Schema, Schema)
+	case h.Schema != measured.Schema:
+		return nil, WrongSchema(path, h.Schema, measured.Schema)
 	case invalid != nil:
 		return nil, Damaged(path, invalid)
 	}
 	run := &file.Run
-	if err := run.check(); err != nil {
+	if err := run.Validate(); err != nil {
 		return nil, Damaged(path, err)
 	}
-	run.migrate()
+	migrate(run)
 	return run, nil
-}
-
-// check refuses what would make the statistics meaningless.
-func (r *Run) check() error { return cmp.Or(checkRows(r.Rows), r.Stages.check()) }
-
-func checkRows(rows []Row) error {
-	seen := map[string]bool{}
-	for i := range rows {
-		row := &rows[i]
-		if err := row.check(); err != nil {
-			return fmt.Errorf("row %d: %w", i, err)
-		}
-		name := row.Name()
-		if seen[name] {
-			return fmt.Errorf("row %d repeats %s", i, name)
-		}
-		seen[name] = true
-	}
-	return nil
-}
-
-func (r *Row) check() error {
-	names := []string{r.Workload, r.Variant, r.GC, r.Unit}
-	for _, p := range r.Params {
-		names = append(names, p.Key, p.Value)
-	}
-	for _, c := range r.Counters {
-		names = append(names, c.Name, c.Meaning)
-	}
-	for _, name := range names {
-		if strings.ContainsFunc(name, unicode.IsControl) { // it would end up on a terminal
-			return fmt.Errorf("the name %.200q has control characters", name)
-		}
-	}
-	if camel(r.Workload) == "" || r.Variant == "" || r.Threads < 1 {
-		return fmt.Errorf("a row needs a workload, a variant and a number of threads; it has %q, %q and %d", r.Workload, r.Variant, r.Threads)
-	}
-	for i, s := range r.Slices {
-		if err := s.check(r.Threads); err != nil {
-			return fmt.Errorf("sample %d %w", i, err)
-		}
-	}
-	for _, response := range r.Responses {
-		for i, s := range response.Slices {
-			if err := s.check(r.Threads); err != nil {
-				return fmt.Errorf("sample %d of the response times %w", i, err)
-			}
-		}
-	}
-	switch {
-	case r.Sampled != nil:
-		if err := r.Sampled.check(r.Threads); err != nil {
-			return fmt.Errorf("the latency sample %w", err)
-		}
-	case len(r.Latencies) > 0:
-		return errors.New("there are latencies, but their sample is missing")
-	}
-	return nil
-}
-
-func (s Slice) check(threads int) error {
-	if s.Ops < 1 || !(s.Seconds > 0) || math.IsInf(s.Seconds, 0) || len(s.WorkerOps) != threads {
-		return fmt.Errorf("has %d ops of %d workers in %v s", s.Ops, len(s.WorkerOps), s.Seconds)
-	}
-	return nil
 }
 
 // Newest returns the path of the newest run in any machine's folder under dir.

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 )
 
@@ -144,7 +145,7 @@ func TestListPrefersPlainFiles(t *testing.T) {
 }
 
 func TestLoadIgnoresTheCaseOfExtensions(t *testing.T) {
-	r, err := Create(t.TempDir(), Run{})
+	r, err := Create(t.TempDir(), measured.Run{})
 	if err != nil {
 		t.Fatal(err)
 	}

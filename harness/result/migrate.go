@@ -9,6 +9,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // migrate gives a run that has just been read the facts which its release did not record. It changes no stored value,
@@ -16,48 +17,48 @@ import (
 //
 // No other code may ask for the age of a run, or guess a fact from a name. The names and defaults in this file are
 // those of the releases, and must not follow later changes.
-func (r *Run) migrate() {
-	r.migrateFacts()
-	for _, rows := range append(r.lists(), &r.Rows) {
+func migrate(r *measured.Run) {
+	migrateFacts(r)
+	for _, rows := range append(r.AllLists(), &r.Rows) {
 		for i := range *rows {
 			row := &(*rows)[i]
 			if row.Facts.Kind == "" { // up to 0.5.0
 				row.Facts = derivedRowFacts(row)
 			}
-			r.migrateDesign(row.Variant)
-			row.Facts.LagHasGaps = r.lagHasGaps(row.Variant, false)
+			migrateDesign(r, row.Variant)
+			row.Facts.LagHasGaps = lagHasGaps(r, row.Variant, false)
 		}
 	}
 	for i, e := range r.Endurance {
-		r.migrateDesign(e.Variant)
-		r.Endurance[i].LagHasGaps = r.lagHasGaps(e.Variant, true)
+		migrateDesign(r, e.Variant)
+		r.Endurance[i].LagHasGaps = lagHasGaps(r, e.Variant, true)
 	}
 	for _, c := range r.Checks {
-		r.migrateDesign(c.Variant)
+		migrateDesign(r, c.Variant)
 	}
 	for _, s := range r.Skipped {
-		r.migrateDesign(s.Variant)
+		migrateDesign(r, s.Variant)
 	}
 	for _, f := range r.Failures {
-		r.migrateDesign(f.Variant)
+		migrateDesign(r, f.Variant)
 	}
 }
 
 // resumable reports whether today's plan measures the cases of r as they were begun. That holds since 0.9.0.
-func (r *Run) resumable() bool { return r.Facts.CountsLag }
+func resumable(r *measured.Run) bool { return r.Facts.CountsLag }
 
-func (r *Run) migrateFacts() {
+func migrateFacts(r *measured.Run) {
 	f := &r.Facts
 	if f.CountsLag { // since 0.9.0, a run has all of these facts
 		return
 	}
 	if reflect.ValueOf(*f).IsZero() { // up to 0.5.0
-		pace, paced := r.flag("pace", false)
-		costs, _ := r.flag("costs", true)
+		pace, paced := flag(r, "pace", false)
+		costs, _ := flag(r, "costs", true)
 		f.Builds, f.Paced = []string{r.Xbench}, paced && pace != "max"
 		f.Costs, _ = strconv.ParseBool(costs)
 	}
-	given := func(name string) bool { value, _ := r.flag(name, false); return value != "" }
+	given := func(name string) bool { value, _ := flag(r, name, false); return value != "" }
 	f.Named, f.OwnVariants = f.Named || given("workload") || given("trace"), f.OwnVariants || given("variant")
 	if f.Duration == 0 && !r.Finished.IsZero() {
 		f.Duration = r.Finished.Sub(r.Started).Seconds()
@@ -69,7 +70,7 @@ func (r *Run) migrateFacts() {
 }
 
 // flag returns the last value that the run's command line gives to a flag.
-func (r *Run) flag(name string, boolean bool) (value string, ok bool) {
+func flag(r *measured.Run, name string, boolean bool) (value string, ok bool) {
 	for i, arg := range r.Command {
 		switch key, inline, hasValue := strings.Cut(arg, "="); {
 		case key != "-"+name && key != "--"+name:
@@ -88,30 +89,30 @@ var releasedMixes = map[string]string{
 	"ycsb-a": "/ops=4/reads=50/skew=0.99", "ycsb-b": "/ops=4/reads=95/skew=0.99", "tpc-b": "/ops=1/reads=0/skew=0",
 }
 
-func derivedRowFacts(r *Row) RowFacts {
+func derivedRowFacts(r *measured.Row) measured.RowFacts {
 	has := func(metric string) bool { _, ok := r.Metric(metric); return ok }
 	mix := releasedMixes[r.Workload]
 	switch full, reduced := strings.CutSuffix(r.Workload, "-reduced"); {
 	case has("horizon-samples") && reduced:
-		return RowFacts{Kind: KindTrace, Reduces: full}
+		return measured.RowFacts{Kind: measured.KindTrace, Reduces: full}
 	case has("horizon-samples"):
-		return RowFacts{Kind: KindTrace}
+		return measured.RowFacts{Kind: measured.KindTrace}
 	case mix != "" || has("vacuumed-versions/op"):
-		return RowFacts{Kind: KindStore, Defaults: mix + "/rows=100000/aborts=0/readers=0/flush=0"}
+		return measured.RowFacts{Kind: measured.KindStore, Defaults: mix + "/rows=100000/aborts=0/readers=0/flush=0"}
 	case has("write-conflicts-percent"):
-		return RowFacts{Kind: KindLevels}
+		return measured.RowFacts{Kind: measured.KindLevels}
 	case r.Workload == "session-horizon":
-		return RowFacts{Kind: KindHorizon}
+		return measured.RowFacts{Kind: measured.KindHorizon}
 	case strings.HasPrefix(r.Workload, "session-"):
-		return RowFacts{Kind: KindSessions}
+		return measured.RowFacts{Kind: measured.KindSessions}
 	}
-	return RowFacts{Kind: KindCalls}
+	return measured.RowFacts{Kind: measured.KindCalls}
 }
 
 // migrateDesign derives the facts of a variant, which releases up to 0.5.0 did not record.
-func (r *Run) migrateDesign(variant string) {
+func migrateDesign(r *measured.Run, variant string) {
 	d := r.Designs.Of(variant)
-	if d.Facts.Family != "" || variant == Reference {
+	if d.Facts.Family != "" || variant == measured.Reference {
 		return
 	}
 	f := evidence.DesignFacts{Family: variant, Adapted: d.SessionsOnly && d.Source != ""}
@@ -133,7 +134,7 @@ func (r *Run) migrateDesign(variant string) {
 	}
 	var lacks []string
 	for _, feature := range format.Features {
-		if d.SessionsOnly || d.Source != "" && r.skippedFor(variant, feature.Interface) {
+		if d.SessionsOnly || d.Source != "" && skippedFor(r, variant, feature.Interface) {
 			lacks = append(lacks, feature.Interface)
 		}
 	}
@@ -148,7 +149,7 @@ func (r *Run) migrateDesign(variant string) {
 // lagHasGaps reports whether a variant's lag may count gaps between its xids, as it did up to 0.8.0. The endurance runs
 // of those releases counted transactions for a variant with only sessions. Their lags are also far longer than the
 // blocks of xids that epoch reserves.
-func (r *Run) lagHasGaps(variant string, endurance bool) bool {
+func lagHasGaps(r *measured.Run, variant string, endurance bool) bool {
 	d := r.Designs.Of(variant)
 	unknownXids := d.Source != "" && !d.SessionsOnly
 	knownGaps := d.SessionsOnly || d.Facts.Family == "epoch"
@@ -156,10 +157,10 @@ func (r *Run) lagHasGaps(variant string, endurance bool) bool {
 }
 
 // skippedFor reports whether a variant has skipped any work for lack of a capability.
-func (r *Run) skippedFor(variant, capability string) bool {
+func skippedFor(r *measured.Run, variant, capability string) bool {
 	return slices.ContainsFunc(r.Skipped, func(s evidence.Skip) bool { return s.Variant == variant && s.Lacks == capability }) ||
-		slices.ContainsFunc(r.Rows, func(row Row) bool {
-			full := Row{Workload: row.Workload, Threads: row.Threads, Pinned: row.Pinned, GC: row.GC}
+		slices.ContainsFunc(r.Rows, func(row measured.Row) bool {
+			full := measured.Row{Workload: row.Workload, Threads: row.Threads, Pinned: row.Pinned, GC: row.GC}
 			return row.Variant == variant && slices.Contains(row.Lacks(&full), capability)
 		})
 }

@@ -7,26 +7,27 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/measured"
 )
 
 func TestDerivedRowFacts(t *testing.T) {
-	replayed := []Metric{{Name: "horizon-samples"}}
+	replayed := []measured.Metric{{Name: "horizon-samples"}}
 	for _, c := range []struct {
-		row  Row
-		want RowFacts
+		row  measured.Row
+		want measured.RowFacts
 	}{
-		{Row{Workload: "txn"}, RowFacts{Kind: KindCalls}},
-		{Row{Workload: "session-txn"}, RowFacts{Kind: KindSessions}},
-		{Row{Workload: "session-horizon"}, RowFacts{Kind: KindHorizon}},
-		{Row{Workload: "ssi", Metrics: []Metric{{Name: "write-conflicts-percent"}}}, RowFacts{Kind: KindLevels}},
-		{Row{Workload: "tpc-b", Metrics: replayed}, RowFacts{Kind: KindTrace}},
-		{Row{Workload: "shop-reduced", Metrics: replayed}, RowFacts{Kind: KindTrace, Reduces: "shop"}},
-		{Row{Workload: "ycsb-b"}, RowFacts{Kind: KindStore,
+		{measured.Row{Workload: "txn"}, measured.RowFacts{Kind: measured.KindCalls}},
+		{measured.Row{Workload: "session-txn"}, measured.RowFacts{Kind: measured.KindSessions}},
+		{measured.Row{Workload: "session-horizon"}, measured.RowFacts{Kind: measured.KindHorizon}},
+		{measured.Row{Workload: "ssi", Metrics: []measured.Metric{{Name: "write-conflicts-percent"}}}, measured.RowFacts{Kind: measured.KindLevels}},
+		{measured.Row{Workload: "tpc-b", Metrics: replayed}, measured.RowFacts{Kind: measured.KindTrace}},
+		{measured.Row{Workload: "shop-reduced", Metrics: replayed}, measured.RowFacts{Kind: measured.KindTrace, Reduces: "shop"}},
+		{measured.Row{Workload: "ycsb-b"}, measured.RowFacts{Kind: measured.KindStore,
 			Defaults: "/ops=4/reads=95/skew=0.99/rows=100000/aborts=0/readers=0/flush=0"}},
-		{Row{Workload: "shop-reduced", Metrics: replayed, Facts: RowFacts{Kind: KindTrace}}, RowFacts{Kind: KindTrace}},
+		{measured.Row{Workload: "shop-reduced", Metrics: replayed, Facts: measured.RowFacts{Kind: measured.KindTrace}}, measured.RowFacts{Kind: measured.KindTrace}},
 	} {
-		r := &Run{Rows: []Row{c.row}}
-		r.migrate()
+		r := &measured.Run{Rows: []measured.Row{c.row}}
+		migrate(r)
 		if got := r.Rows[0].Facts; got != c.want {
 			t.Errorf("%s: %+v, want %+v", c.row.Workload, got, c.want)
 		}
@@ -34,8 +35,8 @@ func TestDerivedRowFacts(t *testing.T) {
 }
 
 func TestDerivedDesignFacts(t *testing.T) {
-	r := &Run{Env: evidence.Env{GOMAXPROCS: 6}, Skipped: []evidence.Skip{{Variant: "basic", Lacks: "core.Retainer"}}}
-	r.Rows = []Row{{Variant: "basic", Metrics: []Metric{{"savepoints-with-parent-xid", 3}}}}
+	r := &measured.Run{Env: evidence.Env{GOMAXPROCS: 6}, Skipped: []evidence.Skip{{Variant: "basic", Lacks: "core.Retainer"}}}
+	r.Rows = []measured.Row{{Variant: "basic", Metrics: []measured.Metric{{"savepoints-with-parent-xid", 3}}}}
 	r.Designs = evidence.Designs{{Variant: "epoch-mine", Source: "1"}, {Variant: "basic", Source: "2"},
 		{Variant: "engine", Source: "3", SessionsOnly: true}, {Variant: "osic", SessionsOnly: true},
 		{Variant: "epoch-new", Facts: evidence.DesignFacts{Family: "other"}}}
@@ -50,8 +51,8 @@ func TestDerivedDesignFacts(t *testing.T) {
 		"osic":                    {Family: "osic", Lacks: all},
 		"epoch-new":               {Family: "other"},
 	} {
-		r.Checks = []Check{{Variant: variant}}
-		r.migrate()
+		r.Checks = []measured.Check{{Variant: variant}}
+		migrate(r)
 		if got := r.Designs.Of(variant).Facts; got != want {
 			t.Errorf("%s: %+v, want %+v", variant, got, want)
 		}
@@ -59,18 +60,18 @@ func TestDerivedDesignFacts(t *testing.T) {
 }
 
 func TestDerivedRunFacts(t *testing.T) {
-	for flags, want := range map[string]RunFacts{
+	for flags, want := range map[string]measured.RunFacts{
 		"-pace max -costs=false": {}, "-pace 1x": {Paced: true}, "--pace=2x -costs -quick": {Paced: true, Costs: true},
 		"-workload txn -variant=epoch": {Named: true, OwnVariants: true}, "-trace=shop": {Named: true}, "-workload=": {},
 	} {
-		r := &Run{Xbench: "v1", Command: strings.Fields(flags), Finished: time.Time{}.Add(3 * time.Minute)}
-		r.Endurance = []Endurance{{Variant: "epoch", Seconds: 60}}
+		r := &measured.Run{Xbench: "v1", Command: strings.Fields(flags), Finished: time.Time{}.Add(3 * time.Minute)}
+		r.Endurance = []measured.Endurance{{Variant: "epoch", Seconds: 60}}
 		want.Builds, want.Duration = []string{"v1"}, 120
-		if r.migrate(); !reflect.DeepEqual(r.Facts, want) {
+		if migrate(r); !reflect.DeepEqual(r.Facts, want) {
 			t.Errorf("%s: %+v, want %+v", flags, r.Facts, want)
 		}
-		r.Facts = RunFacts{CountsLag: true}
-		if r.migrate(); !reflect.DeepEqual(r.Facts, RunFacts{CountsLag: true}) {
+		r.Facts = measured.RunFacts{CountsLag: true}
+		if migrate(r); !reflect.DeepEqual(r.Facts, measured.RunFacts{CountsLag: true}) {
 			t.Errorf("%s: the recorded facts became %+v", flags, r.Facts)
 		}
 	}
@@ -81,10 +82,10 @@ func TestOlderLagsHaveGaps(t *testing.T) {
 		"sharded": {false, false}, "epoch-tsc": {true, false}, "osic": {true, false}, "mine": {true, true},
 	} {
 		for _, counts := range []bool{false, true} {
-			r := &Run{Rows: []Row{{Variant: variant}}}
+			r := &measured.Run{Rows: []measured.Row{{Variant: variant}}}
 			r.Designs = evidence.Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "mine", Source: "1"}}
-			r.Endurance, r.Facts.CountsLag = []Endurance{{Variant: variant}}, counts
-			if r.migrate(); counts {
+			r.Endurance, r.Facts.CountsLag = []measured.Endurance{{Variant: variant}}, counts
+			if migrate(r); counts {
 				want = [2]bool{}
 			}
 			if got := [2]bool{r.Rows[0].Facts.LagHasGaps, r.Endurance[0].LagHasGaps}; got != want {
@@ -96,12 +97,12 @@ func TestOlderLagsHaveGaps(t *testing.T) {
 
 // A list of rows that the table of stages lacks would be neither checked nor filtered.
 func TestEveryListIsInAStage(t *testing.T) {
-	var s Stages
-	for _, list := range s.lists() {
-		*list = append(*list, Row{})
+	var s measured.Stages
+	for _, list := range s.AllLists() {
+		*list = append(*list, measured.Row{})
 	}
 	for field, value := range reflect.ValueOf(s).Fields() {
-		if rows, ok := value.Interface().([]Row); ok && len(rows) != 1 {
+		if rows, ok := value.Interface().([]measured.Row); ok && len(rows) != 1 {
 			t.Errorf("%s is in %d stages", field.Name, len(rows))
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
 )
 
@@ -18,7 +19,7 @@ import (
 // atomically, so saved results stay readable after a crash. It is safe for concurrent use.
 type Recorder struct {
 	mu   sync.Mutex
-	run  Run
+	run  measured.Run
 	base string // path of the files, less their extensions
 
 	// written is the JSON file as this recorder has last seen it. Somebody else may go on
@@ -29,7 +30,7 @@ type Recorder struct {
 // Create starts recording a run in the machine's folder under dir. It sets the run's Schema and
 // Partial, and writes the files at once, so that an unwritable folder is detected before measuring. It
 // keeps any rows that run already has.
-func Create(dir string, run Run) (*Recorder, error) {
+func Create(dir string, run measured.Run) (*Recorder, error) {
 	run.Facts.CountsLag = true
 	folder, err := Folder(dir, run.Env)
 	if err != nil {
@@ -72,7 +73,7 @@ func Resume(path string) (*Recorder, error) {
 	if !run.Partial {
 		return nil, fmt.Errorf("resume: %s is already complete", path)
 	}
-	if !run.resumable() {
+	if !resumable(run) {
 		return nil, fmt.Errorf("resume: %s was started by a release before 0.9.0, which measured differently: start a new run", path)
 	}
 	if file := Locate(path); textfile.TrimExtension(file) != file { // it would stay partial beside the new file
@@ -86,21 +87,21 @@ func Resume(path string) (*Recorder, error) {
 // Put adds the row, or replaces the row with the same [Row.Name]. The caller may add samples to
 // its row and call Put again. Put rejects a row that [Load] would reject, such as one with a
 // sample of zero ops.
-func (r *Recorder) Put(row Row) error { return r.put(&r.run.Rows, row) }
+func (r *Recorder) Put(row measured.Row) error { return r.put(&r.run.Rows, row) }
 
 // PutStore is like Put, for a row of [Stages.Store] or, if it has the parameter ops, of [Stages.Lengths].
-func (r *Recorder) PutStore(row Row) error {
+func (r *Recorder) PutStore(row measured.Row) error {
 	if _, ok := row.Param("ops"); ok {
 		return r.put(&r.run.Lengths, row)
 	}
 	return r.put(&r.run.Store, row)
 }
 
-func (r *Recorder) put(rows *[]Row, row Row) error {
-	if err := row.check(); err != nil {
+func (r *Recorder) put(rows *[]measured.Row, row measured.Row) error {
+	if err := row.Validate(); err != nil {
 		return fmt.Errorf("record %s: %w", row.Name(), err)
 	}
-	row.Slices = append([]Slice(nil), row.Slices...)
+	row.Slices = append([]measured.Slice(nil), row.Slices...)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	name := row.Name()
@@ -115,7 +116,7 @@ func (r *Recorder) put(rows *[]Row, row Row) error {
 }
 
 // Fail records that the variant of row violated the contract.
-func (r *Recorder) Fail(row *Row, err error) {
+func (r *Recorder) Fail(row *measured.Row, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.run.Failures = append(r.run.Failures, evidence.Failure{
@@ -151,25 +152,25 @@ func (r *Recorder) Finish(finished time.Time) error { return r.save(false, finis
 func (r *Recorder) save(partial bool, finished time.Time) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.run.Schema, r.run.Partial, r.run.Finished = Schema, partial, finished
+	r.run.Schema, r.run.Partial, r.run.Finished = measured.Schema, partial, finished
 	if r.run.Rows == nil {
-		r.run.Rows = []Row{} // readers of JSON iterate over it
+		r.run.Rows = []measured.Row{} // readers of JSON iterate over it
 	}
 	if now, err := os.Stat(r.JSONPath()); err == nil && r.written != nil && !(os.SameFile(now, r.written) && now.ModTime().Equal(r.written.ModTime())) {
 		return fmt.Errorf("%s: another xbench is resuming the same run: its results are kept, and this process stops", r.JSONPath())
 	}
-	err := r.run.write(r.base)
+	err := write(&r.run, r.base)
 	r.written, _ = os.Stat(r.JSONPath())
 	return err
 }
 
 // Run returns a copy of the run so far. Its rows are shared and must not be changed.
-func (r *Recorder) Run() *Run {
+func (r *Recorder) Run() *measured.Run {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	run := r.run
-	run.Rows = append([]Row(nil), run.Rows...)
-	for _, list := range run.lists() {
+	run.Rows = append([]measured.Row(nil), run.Rows...)
+	for _, list := range run.AllLists() {
 		*list = slices.Clone(*list)
 	}
 	return &run
@@ -180,3 +181,10 @@ func (r *Recorder) JSONPath() string { return r.base + jsonExt }
 
 // BenchPath returns the path of the run's file in the Go benchmark format.
 func (r *Recorder) BenchPath() string { return r.base + benchExt }
+
+// Update lets change modify the stages of the run. It does not save them.
+func (r *Recorder) Update(change func(*measured.Stages)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change(&r.run.Stages)
+}

@@ -10,11 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 )
 
 // record makes the files of the sample run, less its rows, in a new folder.
-func record(t *testing.T) (*Recorder, Run) {
+func record(t *testing.T) (*Recorder, measured.Run) {
 	t.Helper()
 	run := sampleRun()
 	rows := run.Rows
@@ -27,7 +28,7 @@ func record(t *testing.T) (*Recorder, Run) {
 	return rec, run
 }
 
-func load(t *testing.T, path string) *Run {
+func load(t *testing.T, path string) *measured.Run {
 	t.Helper()
 	run, err := Load(path)
 	if err != nil {
@@ -36,7 +37,7 @@ func load(t *testing.T, path string) *Run {
 	return run
 }
 
-func put(t *testing.T, rec *Recorder, rows ...Row) {
+func put(t *testing.T, rec *Recorder, rows ...measured.Row) {
 	t.Helper()
 	for _, row := range rows {
 		if err := rec.Put(row); err != nil {
@@ -105,19 +106,19 @@ func TestPutReplaces(t *testing.T) {
 func TestPutRefuses(t *testing.T) {
 	rec, run := record(t)
 	good := run.Rows[0]
-	for name, spoil := range map[string]func(*Row){
-		"no workload": func(r *Row) { r.Workload = "" },
-		"no variant":  func(r *Row) { r.Variant = "" },
-		"no threads":  func(r *Row) { r.Threads = 0 },
-		"no ops":      func(r *Row) { r.Slices[0].Ops = 0 },
-		"no time":     func(r *Row) { r.Slices[0].Seconds = 0 },
-		"workers":     func(r *Row) { r.Slices[0].WorkerOps = nil },
-		"latencies":   func(r *Row) { r.Latencies = []Latency{{Op: "commit"}} },
-		"counters":    func(r *Row) { r.Counters = []Counter{{Name: "a", Meaning: "b\x1b[2J"}} },
-		"sampled":     func(r *Row) { r.Sampled = &Slice{} },
+	for name, spoil := range map[string]func(*measured.Row){
+		"no workload": func(r *measured.Row) { r.Workload = "" },
+		"no variant":  func(r *measured.Row) { r.Variant = "" },
+		"no threads":  func(r *measured.Row) { r.Threads = 0 },
+		"no ops":      func(r *measured.Row) { r.Slices[0].Ops = 0 },
+		"no time":     func(r *measured.Row) { r.Slices[0].Seconds = 0 },
+		"workers":     func(r *measured.Row) { r.Slices[0].WorkerOps = nil },
+		"latencies":   func(r *measured.Row) { r.Latencies = []measured.Latency{{Op: "commit"}} },
+		"counters":    func(r *measured.Row) { r.Counters = []measured.Counter{{Name: "a", Meaning: "b\x1b[2J"}} },
+		"sampled":     func(r *measured.Row) { r.Sampled = &measured.Slice{} },
 	} {
 		row := good
-		row.Slices = append([]Slice(nil), good.Slices...)
+		row.Slices = append([]measured.Slice(nil), good.Slices...)
 		spoil(&row)
 		if err := rec.Put(row); err == nil {
 			t.Errorf("%s: accepted", name)
@@ -230,7 +231,7 @@ func TestFailedSaveLosesNothing(t *testing.T) {
 // TestResumedTwice: of two who go on with one run the second to save stops, and what the
 // first has saved stays.
 func TestResumedTwice(t *testing.T) {
-	first, err := Create(t.TempDir(), Run{})
+	first, err := Create(t.TempDir(), measured.Run{})
 	if err != nil {
 		t.Fatal(err)
 	}

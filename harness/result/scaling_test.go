@@ -7,11 +7,12 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 )
 
 func TestScalings(t *testing.T) {
 	law := stats.USL{Lambda: 1e7, Sigma: 0.1, Kappa: 0.01}
-	r := &Run{Env: evidence.Env{GOMAXPROCS: 16}}
+	r := &measured.Run{Env: evidence.Env{GOMAXPROCS: 16}}
 	for _, n := range []int{1, 2, 4, 8, 16, 32} {
 		ns := 1e9 * float64(n) / law.At(float64(n))
 		r.Rows = append(r.Rows, row("w", "curve", n, ns, ns, ns))
@@ -48,10 +49,10 @@ func TestScalings(t *testing.T) {
 }
 
 func TestWarnings(t *testing.T) {
-	if w := Warnings(new(Run)); w != nil {
+	if w := Warnings(new(measured.Run)); w != nil {
 		t.Errorf("of nothing: %q", w)
 	}
-	r := &Run{Rows: []Row{row("w", Baseline, 1, 10, 11, 10), row("w", "fast", 1, 5)}}
+	r := &measured.Run{Rows: []measured.Row{row("w", measured.Baseline, 1, 10, 11, 10), row("w", "fast", 1, 5)}}
 	if w := Warnings(r); len(w) != 1 || w[0] != "2 of 2 cases: need at least 6 samples for a 95 % interval, have 1: the range is shown." {
 		t.Errorf("%q", w)
 	}
@@ -60,7 +61,7 @@ func TestWarnings(t *testing.T) {
 	for i, x := range slow {
 		half = append(half, x/2+0.01*float64(i%2))
 	}
-	r.Rows = []Row{row("w", Baseline, 1, slow...), row("w", "fast", 1, half...)}
+	r.Rows = []measured.Row{row("w", measured.Baseline, 1, slow...), row("w", "fast", 1, half...)}
 	if w := Warnings(r); len(w) != 1 || !strings.HasPrefix(w[0], "Lag-1 autocorrelation of a case's samples, median over cases: 0.7") || !strings.Contains(w[0], ", -0.8") || !strings.Contains(w[0], "not independent, so ± is too small") {
 		t.Errorf("%q", w)
 	}

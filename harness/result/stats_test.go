@@ -4,14 +4,16 @@ import (
 	"math"
 	"testing"
 	"time"
+
+	"xidlab/internal/measured"
 )
 
 // row makes a row whose slices have those nanoseconds per op.
-func row(workload, variant string, threads int, ns ...float64) Row {
-	r := Row{Workload: workload, Variant: variant, Threads: threads, Pinned: true, GC: "off"}
+func row(workload, variant string, threads int, ns ...float64) measured.Row {
+	r := measured.Row{Workload: workload, Variant: variant, Threads: threads, Pinned: true, GC: "off"}
 	for _, x := range ns {
 		const each = 1_000_000
-		s := Slice{Seconds: x * each / 1e9, Ops: int64(threads * each), Contamination: Contamination{CoRun: 1}}
+		s := measured.Slice{Seconds: x * each / 1e9, Ops: int64(threads * each), measured.Contamination: measured.Contamination{CoRun: 1}}
 		for range threads {
 			s.WorkerOps = append(s.WorkerOps, each)
 		}
@@ -23,11 +25,11 @@ func row(workload, variant string, threads int, ns ...float64) Row {
 func near(a, b float64) bool { return math.Abs(a-b) <= 1e-9*math.Abs(b) }
 
 func TestFigures(t *testing.T) {
-	r := &Run{Rows: []Row{
-		row(FetchAddPadded, Reference, 1, 5, 5, 5),
-		row(FetchAddPadded, Reference, 2, 50, 40, 60),
-		row("w", Baseline, 2, 100, 200, 400), // the machine slows down …
-		row("w", "fast", 2, 50, 100, 200),    // … for both
+	r := &measured.Run{Rows: []measured.Row{
+		row(measured.FetchAddPadded, measured.Reference, 1, 5, 5, 5),
+		row(measured.FetchAddPadded, measured.Reference, 2, 50, 40, 60),
+		row("w", measured.Baseline, 2, 100, 200, 400), // the machine slows down …
+		row("w", "fast", 2, 50, 100, 200),             // … for both
 		row("w", "fewer", 2, 100),
 		row("w", "alone", 4, 10),
 	}}
@@ -56,31 +58,31 @@ func TestFigures(t *testing.T) {
 }
 
 func TestContaminated(t *testing.T) {
-	clean := Contamination{CoRun: 0.99, RunDelay: time.Millisecond}
+	clean := measured.Contamination{CoRun: 0.99, RunDelay: time.Millisecond}
 	for _, c := range []struct {
 		name        string
-		change      func(*Contamination)
+		change      func(*measured.Contamination)
 		bad, aparts bool
 	}{
-		{"clean", func(*Contamination) {}, false, false},
-		{"context switches alone", func(c *Contamination) { c.Involuntary = 100 }, false, false},
-		{"waited for a CPU", func(c *Contamination) { c.CoRun, c.RunDelay = 0.9, 20*time.Millisecond }, true, false},
-		{"waited for the program's own threads", func(c *Contamination) {
+		{"clean", func(*measured.Contamination) {}, false, false},
+		{"context switches alone", func(c *measured.Contamination) { c.Involuntary = 100 }, false, false},
+		{"waited for a CPU", func(c *measured.Contamination) { c.CoRun, c.RunDelay = 0.9, 20*time.Millisecond }, true, false},
+		{"waited for the program's own threads", func(c *measured.Contamination) {
 			c.CoRun, c.RunDelay, c.Own = 0.9, 20*time.Millisecond, 16*time.Millisecond
 		}, false, false},
-		{"waited for these and for others", func(c *Contamination) {
+		{"waited for these and for others", func(c *measured.Contamination) {
 			c.CoRun, c.RunDelay, c.Own = 0.9, 20*time.Millisecond, 14*time.Millisecond
 		}, true, false},
-		{"had less than half", func(c *Contamination) { c.CoRun, c.RunDelay = 0.5, time.Second }, true, true},
-		{"blocked, perhaps", func(c *Contamination) { c.CoRun, c.RunDelay = 0.9, notMeasured }, false, false},
-		{"one tick of steal, perhaps from before", func(c *Contamination) { c.Steal = 10 * time.Millisecond }, false, false},
-		{"stolen", func(c *Contamination) { c.Steal = 50 * time.Millisecond }, true, false},
-		{"moved", func(c *Contamination) { c.Moved = true }, true, false},
-		{"nothing is known", func(c *Contamination) {
-			*c = Contamination{notMeasured, 0, notMeasured, notMeasured, notMeasured, notMeasured, notMeasured, notMeasured, false}
+		{"had less than half", func(c *measured.Contamination) { c.CoRun, c.RunDelay = 0.5, time.Second }, true, true},
+		{"blocked, perhaps", func(c *measured.Contamination) { c.CoRun, c.RunDelay = 0.9, measured.NotMeasured }, false, false},
+		{"one tick of steal, perhaps from before", func(c *measured.Contamination) { c.Steal = 10 * time.Millisecond }, false, false},
+		{"stolen", func(c *measured.Contamination) { c.Steal = 50 * time.Millisecond }, true, false},
+		{"moved", func(c *measured.Contamination) { c.Moved = true }, true, false},
+		{"nothing is known", func(c *measured.Contamination) {
+			*c = measured.Contamination{measured.NotMeasured, 0, measured.NotMeasured, measured.NotMeasured, measured.NotMeasured, measured.NotMeasured, measured.NotMeasured, measured.NotMeasured, false}
 		}, false, false},
 	} {
-		s := Slice{Seconds: 0.1, Ops: 20, WorkerOps: []int64{10, 10}, Contamination: clean}
+		s := measured.Slice{Seconds: 0.1, Ops: 20, WorkerOps: []int64{10, 10}, measured.Contamination: clean}
 		c.change(&s.Contamination)
 		if got := s.Contaminated(); (got != "") != c.bad {
 			t.Errorf("%s: contaminated: %q", c.name, got)
@@ -93,7 +95,7 @@ func TestContaminated(t *testing.T) {
 
 func TestSaturatedWithNothingUnserved(t *testing.T) {
 	for rate, want := range map[float64]bool{0: false, 100: false, 200: true} {
-		r := Response{Rate: rate, Slices: []Slice{{Ops: 99, Seconds: 1}, {Ops: 10, Seconds: 1}}}
+		r := measured.Response{Rate: rate, Slices: []measured.Slice{{Ops: 99, Seconds: 1}, {Ops: 10, Seconds: 1}}}
 		if r.Saturated() != want {
 			t.Errorf("rate %v: saturated is %v", rate, !want)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // Marks of rows with a footnote.
@@ -19,10 +20,10 @@ const (
 
 // WriteTables writes a table with footnotes for each workload of r, reference rows first, and then a
 // legend. It omits rows without samples. Lines have at most 100 columns unless names are very long.
-func WriteTables(w io.Writer, r *Run) error {
+func WriteTables(w io.Writer, r *measured.Run) error {
 	var b strings.Builder
-	for _, rows := range r.workloads() {
-		b.WriteString(r.table(rows) + "\n")
+	for _, rows := range workloads(r) {
+		b.WriteString(table(r, rows) + "\n")
 	}
 	b.WriteString(`ns/op: a worker's time per op, median over samples; ±: distance to the farther end of its
 95 % interval (or of the samples' range, if there are fewer than 6); ×ref: the time as a multiple
@@ -40,15 +41,15 @@ of an uncontended (padded) fetch-add at the same thread count.
 
 // workloads groups the rows that have slices: the reference rows into the first
 // group, the others by workload, in order of appearance.
-func (r *Run) workloads() [][]*Row {
-	groups := [][]*Row{nil}
+func workloads(r *measured.Run) [][]*measured.Row {
+	groups := [][]*measured.Row{nil}
 	index := map[string]int{}
 	for i := range r.Rows {
 		row := &r.Rows[i]
 		if len(row.Slices) == 0 {
 			continue
 		}
-		if row.Variant == Reference {
+		if row.Variant == measured.Reference {
 			groups[0] = append(groups[0], row)
 			continue
 		}
@@ -60,61 +61,61 @@ func (r *Run) workloads() [][]*Row {
 		}
 		groups[at] = append(groups[at], row)
 	}
-	return slices.DeleteFunc(groups, func(g []*Row) bool { return len(g) == 0 })
+	return slices.DeleteFunc(groups, func(g []*measured.Row) bool { return len(g) == 0 })
 }
 
 // A column is one of those that a table may have.
 type column struct {
 	head  string
 	align string // see format.Table
-	cell  func(row *Row, f Figures) string
+	cell  func(row *measured.Row, f measured.Figures) string
 }
 
-func (r *Run) table(rows []*Row) string {
-	reference := rows[0].Variant == Reference
+func table(r *measured.Run, rows []*measured.Row) string {
+	reference := rows[0].Variant == measured.Reference
 	slices.SortStableFunc(rows, compareRows)
 	columns := []column{
-		{"thr", "r", func(row *Row, _ Figures) string { return strconv.Itoa(row.Threads) }},
+		{"thr", "r", func(row *measured.Row, _ measured.Figures) string { return strconv.Itoa(row.Threads) }},
 	}
-	if varies(rows, (*Row).params) || rows[0].params() != "" {
-		columns = append(columns, column{"params", "l", func(row *Row, _ Figures) string { return row.params() }})
+	if varies(rows, params) || params(rows[0]) != "" {
+		columns = append(columns, column{"params", "l", func(row *measured.Row, _ measured.Figures) string { return params(row) }})
 	}
 	title := "machine reference"
 	if !reference {
 		title = rows[0].Workload + " (op: " + cmp.Or(rows[0].Unit, "op") + ")"
 	}
-	if varies(rows, (*Row).Mode) {
-		columns = append(columns, column{"mode", "l", func(row *Row, _ Figures) string { return row.Mode() }})
+	if varies(rows, (*measured.Row).Mode) {
+		columns = append(columns, column{"mode", "l", func(row *measured.Row, _ measured.Figures) string { return row.Mode() }})
 	} else {
 		title += ", " + rows[0].Mode()
 	}
 	if reference {
-		columns = append(columns, column{"workload", "l", func(row *Row, _ Figures) string {
+		columns = append(columns, column{"workload", "l", func(row *measured.Row, _ measured.Figures) string {
 			return strings.TrimPrefix(row.Workload, "ref-")
 		}})
 	} else {
-		columns = append(columns, column{"variant", "l", func(row *Row, _ Figures) string { return row.Variant }})
+		columns = append(columns, column{"variant", "l", func(row *measured.Row, _ measured.Figures) string { return row.Variant }})
 	}
 	columns = append(columns,
-		column{"ns/op", "r", func(_ *Row, f Figures) string { return format.Digits(f.NsPerOp.Median) }},
-		column{"±", "r", func(_ *Row, f Figures) string { return format.RoundPercent(f.NsPerOp.Spread()) }},
-		column{"Mop/s", "r", func(_ *Row, f Figures) string { return format.Digits(f.Rate.Median / 1e6) }},
-		column{"×ref", "r", func(_ *Row, f Figures) string { return format.OrDash(f.Multiple, 3) }},
+		column{"ns/op", "r", func(_ *measured.Row, f measured.Figures) string { return format.Digits(f.NsPerOp.Median) }},
+		column{"±", "r", func(_ *measured.Row, f measured.Figures) string { return format.RoundPercent(f.NsPerOp.Spread()) }},
+		column{"Mop/s", "r", func(_ *measured.Row, f measured.Figures) string { return format.Digits(f.Rate.Median / 1e6) }},
+		column{"×ref", "r", func(_ *measured.Row, f measured.Figures) string { return format.OrDash(f.Multiple, 3) }},
 	)
 	if !reference {
 		columns = append(columns,
-			column{"÷" + r.baseline(), "r", func(_ *Row, f Figures) string {
+			column{"÷" + r.BaselineName(), "r", func(_ *measured.Row, f measured.Figures) string {
 				return format.OrDash(f.Ratio.Median, 3)
 			}},
-			column{"allocs/op", "r", func(row *Row, _ Figures) string {
-				if row.AllocsPerOp == notMeasured {
+			column{"allocs/op", "r", func(row *measured.Row, _ measured.Figures) string {
+				if row.AllocsPerOp == measured.NotMeasured {
 					return "?"
 				}
 				return format.Digits(row.AllocsPerOp)
 			}},
 		)
 	}
-	columns = append(columns, column{"", "l", func(_ *Row, f Figures) string { return f.marks() }})
+	columns = append(columns, column{"", "l", func(_ *measured.Row, f measured.Figures) string { return marks(f) }})
 
 	var t format.Table
 	var head []string
@@ -134,7 +135,7 @@ func (r *Run) table(rows []*Row) string {
 			cells[j] = c.cell(row, f)
 		}
 		t.Row(cells...)
-		for _, mark := range f.marks() {
+		for _, mark := range marks(f) {
 			notes[string(mark)]++
 		}
 	}
@@ -144,7 +145,7 @@ func (r *Run) table(rows []*Row) string {
 func footnotes(notes map[string]int, rows int) string {
 	var b strings.Builder
 	if n := notes[markDoubtful]; n > 0 {
-		fmt.Fprintf(&b, "%s %d of %d cases: at least half of the samples lost over %.0f %% of a CPU to external load;\n  the figures are unreliable.\n", markDoubtful, n, rows, 100*Tolerated)
+		fmt.Fprintf(&b, "%s %d of %d cases: at least half of the samples lost over %.0f %% of a CPU to external load;\n  the figures are unreliable.\n", markDoubtful, n, rows, 100*measured.Tolerated)
 	}
 	if n := notes[markNeverTogether]; n > 0 {
 		fmt.Fprintf(&b, "%s %d of %d cases: the threads may never have run at the same time; these figures\n  do not measure contention.\n", markNeverTogether, n, rows)
@@ -152,7 +153,7 @@ func footnotes(notes map[string]int, rows int) string {
 	return b.String()
 }
 
-func (f Figures) marks() string {
+func marks(f measured.Figures) string {
 	marks := ""
 	if f.Doubtful() {
 		marks += markDoubtful
@@ -165,8 +166,8 @@ func (f Figures) marks() string {
 
 // compareRows sorts by parameters (numbers by value), mode and threads; within
 // one group the order of measurement, which is that of the variants, stays.
-func compareRows(a, b *Row) int {
-	byValue := func(p, q Param) int { return compareNatural(p.Value, q.Value) }
+func compareRows(a, b *measured.Row) int {
+	byValue := func(p, q measured.Param) int { return compareNatural(p.Value, q.Value) }
 	return cmp.Or(slices.CompareFunc(a.Params, b.Params, byValue), a.Threads-b.Threads, strings.Compare(a.Mode(), b.Mode()))
 }
 
@@ -179,11 +180,11 @@ func compareNatural(a, b string) int {
 	return strings.Compare(a, b)
 }
 
-func sameGroup(a, b *Row, reference bool) bool {
-	return a.Threads == b.Threads && a.Mode() == b.Mode() && (reference || a.params() == b.params())
+func sameGroup(a, b *measured.Row, reference bool) bool {
+	return a.Threads == b.Threads && a.Mode() == b.Mode() && (reference || params(a) == params(b))
 }
 
-func (r *Row) params() string {
+func params(r *measured.Row) string {
 	parts := make([]string, len(r.Params))
 	for i, p := range r.Params {
 		parts[i] = p.Key + "=" + p.Value
@@ -191,18 +192,6 @@ func (r *Row) params() string {
 	return strings.Join(parts, " ")
 }
 
-// Mode describes how the row was measured, such as "pinned, gc off".
-func (r *Row) Mode() string {
-	mode := "unpinned"
-	if r.Pinned {
-		mode = "pinned"
-	}
-	if r.GC != "" {
-		mode += ", gc " + r.GC
-	}
-	return mode
-}
-
-func varies(rows []*Row, of func(*Row) string) bool {
-	return slices.ContainsFunc(rows, func(row *Row) bool { return of(row) != of(rows[0]) })
+func varies(rows []*measured.Row, of func(*measured.Row) string) bool {
+	return slices.ContainsFunc(rows, func(row *measured.Row) bool { return of(row) != of(rows[0]) })
 }

@@ -8,12 +8,13 @@ import (
 	"strings"
 
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 )
 
 // Warnings returns the caveats that apply to the statistics of r as a whole. They report cases
 // with too few samples for a confidence interval, and the autocorrelation of the samples. Each
 // warning is one or two lines long.
-func Warnings(r *Run) (warnings []string) {
+func Warnings(r *measured.Run) (warnings []string) {
 	var short []stats.Summary
 	var lags, ratioLags []float64
 	rows, fewest := 0, math.MaxInt
@@ -31,7 +32,7 @@ func Warnings(r *Run) (warnings []string) {
 		if !math.IsNaN(f.Correlation) {
 			lags, fewest = append(lags, f.Correlation), min(fewest, f.NsPerOp.N)
 		}
-		if row.Variant != r.baseline() && !math.IsNaN(f.RatioCorrelation) {
+		if row.Variant != r.BaselineName() && !math.IsNaN(f.RatioCorrelation) {
 			ratioLags = append(ratioLags, f.RatioCorrelation)
 		}
 	}
@@ -43,7 +44,7 @@ func Warnings(r *Run) (warnings []string) {
 		lag := stats.Summarize(lags).Median
 		line := fmt.Sprintf("Lag-1 autocorrelation of a case's samples, median over cases: %s for ns/op", signed(lag))
 		if len(ratioLags) > 0 {
-			line += fmt.Sprintf(", %s for ÷%s", signed(stats.Summarize(ratioLags).Median), r.baseline())
+			line += fmt.Sprintf(", %s for ÷%s", signed(stats.Summarize(ratioLags).Median), r.BaselineName())
 		}
 		// The median of many rows scatters less than one row does.
 		if doubt := 2 / math.Sqrt(float64(fewest)*float64(len(lags))); lag > max(doubt, 0.1) {
@@ -53,7 +54,7 @@ func Warnings(r *Run) (warnings []string) {
 		}
 		warnings = append(warnings, line)
 	}
-	return append(warnings, r.incomparable()...)
+	return append(warnings, r.Incomparable()...)
 }
 
 // signed writes a correlation: "0.41", "-0.03".

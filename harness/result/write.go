@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"xidlab/internal/atomicfile"
+	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
 )
 
@@ -21,7 +22,7 @@ func trimExt(path string) string {
 
 // write replaces both files of the run. The JSON file, from which the other one
 // could be made again, is written last and is the one that counts.
-func (r *Run) write(base string) error {
+func write(r *measured.Run, base string) error {
 	raw, err := json.Marshal(r) // not indented: that would make it larger by two thirds
 	if err != nil {
 		return fmt.Errorf("encode results: %w", err)

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )
 
@@ -18,7 +18,7 @@ func (s *Summary) Caveats() (caveats []string) {
 	if missing := rank.MissingFeatures(s.Run, s.Variants, false); missing != "" {
 		caveats = append(caveats, missing)
 	}
-	if slices.ContainsFunc(s.Run.Headline(), func(row *result.Row) bool { return rank.Unequal(s.Run, row) }) {
+	if slices.ContainsFunc(s.Run.Headline(), func(row *measured.Row) bool { return rank.Unequal(s.Run, row) }) {
 		caveats = append(caveats, rank.UnequalWork)
 	}
 	cells := s.compared()

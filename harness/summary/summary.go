@@ -1,5 +1,5 @@
 // Package summary computes the matrix of a run: the speed-up of each variant over a baseline on each workload, in the
-// headline mode (see [result.ModeRank]). The terminal, the overview plot and the report show it. It recommends nothing,
+// headline mode (see [measured.ModeRank]). The terminal, the overview plot and the report show it. It recommends nothing,
 // because package verdict does that.
 //
 // A speed-up is the median ratio of samples that were taken next to each other in
@@ -12,8 +12,8 @@ import (
 	"slices"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )
 
@@ -22,9 +22,9 @@ const Mean = "geometric mean"
 
 // A Summary covers the headline mode of one run.
 type Summary struct {
-	Run      *result.Run
-	Mode     string   // the headline mode, as [result.Row.Mode] describes it
-	Baseline string   // the first measured one of [result.RunFacts.Baseline], [result.Baseline] and all variants
+	Run      *measured.Run
+	Mode     string   // the headline mode, as [measured.Row.Mode] describes it
+	Baseline string   // the first measured one of [measured.RunFacts.Baseline], [measured.Baseline] and all variants
 	Variants []string // the variants in the order of the run, including the baseline
 	Panels   []Panel  // one for the lowest and one for the highest thread count, and for each value of the parameter workers
 }
@@ -53,7 +53,7 @@ type Case struct {
 
 // A Cell is the result of one variant in one case.
 type Cell struct {
-	Row *result.Row // nil in [Panel.Overall]; also nil if the variant skipped all or part of the workload
+	Row *measured.Row // nil in [Panel.Overall]; also nil if the variant skipped all or part of the workload
 	// Speedup is the variant's throughput divided by the baseline's. Speedup.N is 0 if either
 	// throughput is missing. If Speedup.Short reports true, Lo and Hi are the range of the values and
 	// not a 95 % interval.
@@ -69,7 +69,7 @@ type Cell struct {
 }
 
 // New summarizes r. It returns nil if r has no samples of any variant.
-func New(r *result.Run) *Summary {
+func New(r *measured.Run) *Summary {
 	m := rank.New(r)
 	if m == nil {
 		return nil

@@ -12,17 +12,17 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 var names = []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered", "epoch-tsc", "procarray", "read-view", "csn-log", "mine"}
 
 // synthetic returns a run on 1 and 2 threads with a variant for each speed. The
 // machine's speed varies by a factor of three between groups of samples.
-func synthetic(seed uint64, workloads, samples int, noise float64, speeds ...float64) *result.Run {
+func synthetic(seed uint64, workloads, samples int, noise float64, speeds ...float64) *measured.Run {
 	rng := rand.New(rand.NewPCG(seed, 0))
-	r := &result.Run{Env: evidence.Env{Allowed: "0-1"}}
+	r := &measured.Run{Env: evidence.Env{Allowed: "0-1"}}
 	for w := range workloads {
 		for threads := 1; threads <= 2; threads++ {
 			machine := make([]float64, samples)
@@ -30,11 +30,11 @@ func synthetic(seed uint64, workloads, samples int, noise float64, speeds ...flo
 				machine[i] = 1 + 2*rng.Float64()
 			}
 			for v, speed := range speeds {
-				row := result.Row{Workload: fmt.Sprint("w", w), Variant: names[v], Threads: threads, Pinned: true, GC: "ballast"}
+				row := measured.Row{Workload: fmt.Sprint("w", w), Variant: names[v], Threads: threads, Pinned: true, GC: "ballast"}
 				for _, m := range machine {
-					row.Slices = append(row.Slices, result.Slice{
+					row.Slices = append(row.Slices, measured.Slice{
 						Ops: 1e6, Seconds: m / speed * math.Exp(noise*rng.NormFloat64()),
-						WorkerOps: make([]int64, threads), Contamination: result.Contamination{CoRun: 1},
+						WorkerOps: make([]int64, threads), Contamination: measured.Contamination{CoRun: 1},
 					})
 				}
 				r.Rows = append(r.Rows, row)
@@ -44,12 +44,12 @@ func synthetic(seed uint64, workloads, samples int, noise float64, speeds ...flo
 	return r
 }
 
-func edited(r *result.Run, edit func(*result.Run)) *result.Run {
+func edited(r *measured.Run, edit func(*measured.Run)) *measured.Run {
 	edit(r)
 	return r
 }
 
-func eachSample(rows []result.Row, edit func(*result.Slice)) {
+func eachSample(rows []measured.Row, edit func(*measured.Slice)) {
 	for _, row := range rows {
 		for i := range row.Slices {
 			edit(&row.Slices[i])
@@ -67,26 +67,26 @@ func winners(s *Summary) (names []string) {
 	return names
 }
 
-func text(r *result.Run) string { return New(r).Text() }
+func text(r *measured.Run) string { return New(r).Text() }
 
-func exact(speeds ...float64) *result.Run { return synthetic(1, 4, 20, 0, speeds...) }
+func exact(speeds ...float64) *measured.Run { return synthetic(1, 4, 20, 0, speeds...) }
 
 func TestMarksOfTheMean(t *testing.T) {
-	outlier := func(r *result.Run) { eachSample(r.Rows[5:6], func(s *result.Slice) { s.Seconds /= 100 }) }
+	outlier := func(r *measured.Run) { eachSample(r.Rows[5:6], func(s *measured.Slice) { s.Seconds /= 100 }) }
 	for i, c := range []struct {
-		run  *result.Run
+		run  *measured.Run
 		want string
 	}{
 		{exact(1, 2, 4), "epoch"}, {exact(1, 4, 4.1), "sharded epoch"}, {exact(1, 0.5), "rwmutex"}, {exact(1, 1.03), ""},
 		{synthetic(1, 1, 20, 0.5, 1, 1), ""}, {synthetic(1, 1, 20, 0.5, 1, 50, 50), "sharded epoch"},
 		{synthetic(1, 1, 3, 0, 1, 4), ""}, {synthetic(1, 13, 3, 0, 1, 4), "sharded"},
 		{edited(synthetic(1, 2, 6, 0, 1, 2, 2), outlier), "epoch"}, {edited(synthetic(1, 4, 3, 0, 1, 2, 2), outlier), ""},
-		{edited(exact(1, 4), func(r *result.Run) { r.Partial = true }), ""},
-		{edited(exact(1, 4), func(r *result.Run) { r.Facts.Paced = true }), ""},
-		{edited(synthetic(1, 1, 20, 0, 1, 4), func(r *result.Run) {
-			r.Rows[3].Metrics = []result.Metric{{Name: "transaction-snapshots-unguarded", Value: 7}}
+		{edited(exact(1, 4), func(r *measured.Run) { r.Partial = true }), ""},
+		{edited(exact(1, 4), func(r *measured.Run) { r.Facts.Paced = true }), ""},
+		{edited(synthetic(1, 1, 20, 0, 1, 4), func(r *measured.Run) {
+			r.Rows[3].Metrics = []measured.Metric{{Name: "transaction-snapshots-unguarded", Value: 7}}
 		}), ""},
-		{edited(exact(4, 1), func(r *result.Run) {
+		{edited(exact(4, 1), func(r *measured.Run) {
 			for i := range r.Rows {
 				r.Rows[i].GC = "off"
 			}
@@ -101,34 +101,34 @@ func TestMarksOfTheMean(t *testing.T) {
 
 func TestText(t *testing.T) {
 	for _, c := range []struct {
-		run  *result.Run
+		run  *measured.Run
 		want string
 	}{
 		{exact(1, 2, 4), "geometric mean 1.00 2.00 ±"},
-		{edited(exact(1, 4), func(r *result.Run) {
+		{edited(exact(1, 4), func(r *measured.Run) {
 			r.Env.Allowed = "0"
-			eachSample(r.Rows[2:3], func(s *result.Slice) { s.Contamination.Steal = time.Second })
+			eachSample(r.Rows[2:3], func(s *measured.Slice) { s.Contamination.Steal = time.Second })
 		}), "?4.00"},
-		{edited(exact(1, 4), func(r *result.Run) {
-			r.Rows[0].Metrics = []result.Metric{{Name: "write-conflicts-percent", Value: 79}}
+		{edited(exact(1, 4), func(r *measured.Run) {
+			r.Rows[0].Metrics = []measured.Metric{{Name: "write-conflicts-percent", Value: 79}}
 		}), "most transactions end in a write conflict on w0 with 1 thread."},
-		{edited(exact(1, 4), func(r *result.Run) { r.Caveats = []string{"Little memory."} }), "Limits: Little memory."},
+		{edited(exact(1, 4), func(r *measured.Run) { r.Caveats = []string{"Little memory."} }), "Limits: Little memory."},
 		{synthetic(1, 13, 3, 0, 1, 4), "26 of 26 speed-ups have no interval"},
-		{edited(exact(1, 4), func(r *result.Run) { r.Env.Allowed = "0" }), "2 threads shared 1 CPU"},
-		{edited(exact(1, 4), func(r *result.Run) { r.Rows[2].Slices = nil }), "leaves out 1 workload"},
-		{edited(exact(1, 2, 4), func(r *result.Run) {
-			r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Variant == "rwmutex" })
+		{edited(exact(1, 4), func(r *measured.Run) { r.Env.Allowed = "0" }), "2 threads shared 1 CPU"},
+		{edited(exact(1, 4), func(r *measured.Run) { r.Rows[2].Slices = nil }), "leaves out 1 workload"},
+		{edited(exact(1, 2, 4), func(r *measured.Run) {
+			r.Rows = slices.DeleteFunc(r.Rows, func(row measured.Row) bool { return row.Variant == "rwmutex" })
 		}), "Speed-up over sharded"},
-		{edited(exact(1, 4), func(r *result.Run) {
-			eachSample(r.Rows[:1], func(s *result.Slice) { s.Contamination.Moved = true })
+		{edited(exact(1, 4), func(r *measured.Run) {
+			eachSample(r.Rows[:1], func(s *measured.Slice) { s.Contamination.Moved = true })
 		}), "?4.00"},
-		{edited(exact(1, 4), func(r *result.Run) { r.Rows[0].Workload = "a\x1b[2J" }), `a\x1b[2J`},
+		{edited(exact(1, 4), func(r *measured.Run) { r.Rows[0].Workload = "a\x1b[2J" }), `a\x1b[2J`},
 	} {
 		if got := text(c.run); !strings.Contains(strings.Join(strings.Fields(got), " "), c.want) {
 			t.Errorf("want %q in\n%s", c.want, got)
 		}
 	}
-	if New(new(result.Run)) != nil {
+	if New(new(measured.Run)) != nil {
 		t.Error("an empty run has a summary")
 	}
 }
@@ -159,7 +159,7 @@ func TestTenVariantsFitOneScreen(t *testing.T) {
 	for _, workloads := range []int{13, 40} {
 		r := synthetic(1, workloads, 20, 0.15, 1, 0.5, 200, 200, 30, 200, 1, 2, 3, 4)
 		for i := range r.Rows {
-			r.Rows[i].Params = []result.Param{{Key: "as-long-as-real", Value: "4096"}}
+			r.Rows[i].Params = []measured.Param{{Key: "as-long-as-real", Value: "4096"}}
 		}
 		got := text(r)
 		if strings.Count(got, "\n") > MaxLines || strings.Contains(got, "more in the report") != (workloads > 13) {
@@ -180,7 +180,7 @@ func TestSessionsOnlyLeaveTheMeanAsItIs(t *testing.T) {
 	if got := winners(New(r)); !slices.Equal(got, []string{"epoch"}) {
 		t.Errorf("with every workload run, the winners are %v", got)
 	}
-	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Variant == "epoch" && row.Workload != "w0" })
+	r.Rows = slices.DeleteFunc(r.Rows, func(row measured.Row) bool { return row.Variant == "epoch" && row.Workload != "w0" })
 	s := New(r)
 	if got := winners(s); !slices.Equal(got, []string{"sharded"}) || s.Panels[1].Common != 4 {
 		t.Errorf("the winners are %v, over %d workloads", got, s.Panels[1].Common)

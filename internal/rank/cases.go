@@ -6,12 +6,12 @@ import (
 	"strings"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // A Matrix holds the cases of a run's headline mode.
 type Matrix struct {
-	Baseline string // the first measured one of [result.RunFacts.Baseline], [result.Baseline] and all variants
+	Baseline string // the first measured one of [measured.RunFacts.Baseline], [measured.Baseline] and all variants
 	Default  string // the baseline if the user names none
 	Threads  []int  // the thread counts, ascending
 	cases    []Case
@@ -19,14 +19,14 @@ type Matrix struct {
 
 // A Case is one workload at one thread count.
 type Case struct {
-	Row        *result.Row      // that of any variant
+	Row        *measured.Row    // that of any variant
 	Entries    map[string]Entry // by variant; only those that ran the whole workload
 	Simplified []evidence.Skip  // the variants that left out work which another did
 }
 
 // An Entry has the samples of one variant.
 type Entry struct {
-	Row   *result.Row
+	Row   *measured.Row
 	Rates Series
 	// Unreliable is set if external load or a lack of overlap affected at least half of this
 	// variant's or the baseline's samples.
@@ -34,14 +34,14 @@ type Entry struct {
 }
 
 // New returns the matrix of r, or nil if r has no samples of any variant.
-func New(r *result.Run) *Matrix {
+func New(r *measured.Run) *Matrix {
 	rows := r.Headline()
 	if len(rows) == 0 {
 		return nil
 	}
 	m := &Matrix{Baseline: rows[0].Variant}
-	for _, name := range []string{result.Baseline, r.Facts.Baseline} {
-		if slices.ContainsFunc(rows, func(row *result.Row) bool { return row.Variant == name }) {
+	for _, name := range []string{measured.Baseline, r.Facts.Baseline} {
+		if slices.ContainsFunc(rows, func(row *measured.Row) bool { return row.Variant == name }) {
 			m.Baseline = name
 		}
 		m.Default = cmp.Or(m.Default, m.Baseline)
@@ -116,8 +116,8 @@ func WithoutFullTraces(cases []Case) []Case {
 
 // Unequal reports whether the variants of r did different work in a row. session-horizon has no guard. A manager
 // with only sessions may then have nothing to look for, whereas the others must find the oldest active xid.
-func Unequal(r *result.Run, row *result.Row) bool {
-	return row.Facts.Kind == result.KindHorizon && slices.ContainsFunc(r.Variants(), r.Designs.SessionsOnly)
+func Unequal(r *measured.Run, row *measured.Row) bool {
+	return row.Facts.Kind == measured.KindHorizon && slices.ContainsFunc(r.Variants(), r.Designs.SessionsOnly)
 }
 
 // Ran reports whether a variant has run any of the cases, even in part.
@@ -132,9 +132,9 @@ func Ran(cases []Case, variant string) bool {
 func (c Case) Rates(variant string) Series { return c.Entries[variant].Rates }
 
 // Oversubscribed reports whether so many threads shared CPUs in r.
-func Oversubscribed(r *result.Run, threads int) bool {
+func Oversubscribed(r *measured.Run, threads int) bool {
 	return CPUs(r) > 0 && threads > CPUs(r)
 }
 
 // CPUs returns how many CPUs r used at a time, or 0 if that is unknown.
-func CPUs(r *result.Run) int { return cmp.Or(r.Facts.Procs, r.Env.CPUs()) }
+func CPUs(r *measured.Run) int { return cmp.Or(r.Facts.Procs, r.Env.CPUs()) }

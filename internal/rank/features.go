@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // UnequalWork is the caveat for the rows that [Unequal] reports.
@@ -15,7 +15,7 @@ const UnequalWork = "session-horizon compares unequal work: a manager with only 
 
 // MissingFeatures returns sentences that say what the variants cannot do, or "". Variants that lack the same share one.
 // With brief, a long list has only its last two features, which matter most to a database.
-func MissingFeatures(r *result.Run, variants []string, brief bool) string {
+func MissingFeatures(r *measured.Run, variants []string, brief bool) string {
 	var ends []string
 	who, singular := map[string][]string{}, map[string]string{}
 	for _, v := range variants {
@@ -49,7 +49,7 @@ func MissingFeatures(r *result.Run, variants []string, brief bool) string {
 }
 
 // Conflicts returns a sentence with the cases of a store in which most transactions abort, if there are any.
-func Conflicts(r *result.Run) []string {
+func Conflicts(r *measured.Run) []string {
 	m := New(r)
 	if m == nil {
 		return nil

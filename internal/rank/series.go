@@ -10,8 +10,8 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 )
 
 // Margin is the difference in throughput up to which two variants tie.
@@ -97,7 +97,7 @@ func Overall(cases []Case, variant string, rounds int) Entry {
 }
 
 // BestRival returns the fastest variant of a run whose design differs from that of variant, or "".
-func BestRival(run *result.Run, variant string, rates func(variant string) Series) (rival string) {
+func BestRival(run *measured.Run, variant string, rates func(variant string) Series) (rival string) {
 	lowest, family := math.Inf(1), run.Designs.Family(variant)
 	for _, other := range run.Variants() {
 		if r := rates(variant).Over(rates(other)); r.N > 0 && r.Median < lowest &&

@@ -9,7 +9,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/mutationtest"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
@@ -38,13 +38,13 @@ var designs = evidence.Designs{
 		Adapted: true}},
 }
 
-var kinds = map[string]result.Kind{
-	"mix": result.KindStore, "log": result.KindTrace, "short": result.KindSessions, "idle": result.KindHorizon,
+var kinds = map[string]measured.Kind{
+	"mix": measured.KindStore, "log": measured.KindTrace, "short": measured.KindSessions, "idle": measured.KindHorizon,
 }
 
 // rows reads lines such as "mix/reads=99 2 rwmutex=1 epoch=2,2.2": a workload, its threads, and the speeds of
 // each variant. A variant takes its speeds in turn, in 24 rounds. The kinds do not follow from the released names.
-func rows(text string) (list []result.Row) {
+func rows(text string) (list []measured.Row) {
 	for line := range strings.SplitSeq(text, ";") {
 		fields := strings.Fields(line)
 		name := strings.Split(fields[0], "/")
@@ -54,11 +54,11 @@ func rows(text string) (list []result.Row) {
 			variant, speeds := entry[:at], entry[at+1:]
 			row := scorecardtest.Row(variant, name[0], threads, 24, 1)
 			if row.Facts.Kind = kinds[name[0]]; row.Facts.Kind == "" {
-				row.Facts.Kind = result.KindCalls
+				row.Facts.Kind = measured.KindCalls
 			}
 			for _, p := range name[1:] {
 				key, value, _ := strings.Cut(p, "=")
-				row.Params = append(row.Params, result.Param{Key: key, Value: value})
+				row.Params = append(row.Params, measured.Param{Key: key, Value: value})
 			}
 			turn := strings.Split(speeds, ",")
 			for i := range row.Slices {
@@ -72,14 +72,14 @@ func rows(text string) (list []result.Row) {
 }
 
 // namedRun returns a new run of the workloads that a user has named.
-func namedRun(text string) *result.Run {
+func namedRun(text string) *measured.Run {
 	r := sample.Run()
 	r.Rows, r.Designs = rows(text), designs
-	r.Stages = result.Stages{Concluded: true, Facts: result.RunFacts{Named: true}}
+	r.Stages = measured.Stages{Concluded: true, Facts: measured.RunFacts{Named: true}}
 	return r
 }
 
-func answer(r *result.Run) string { return strings.Join(Recommendation(verdict.Decide(r)), " ") }
+func answer(r *measured.Run) string { return strings.Join(Recommendation(verdict.Decide(r)), " ") }
 
 // says checks the parts of a text that are separated by "|". A part that starts with "!" must be absent.
 func says(t *testing.T, text, parts string) {
@@ -242,14 +242,14 @@ func TestFinalistsClauses(t *testing.T) {
 func TestATraceCountsInItsReducedForm(t *testing.T) {
 	r := namedRun("log 2 rwmutex=1 epoch=9; small 2 rwmutex=1 epoch=2")
 	for i := range r.Rows[2:] {
-		r.Rows[2+i].Facts = result.RowFacts{Kind: result.KindTrace, Reduces: "log"}
+		r.Rows[2+i].Facts = measured.RowFacts{Kind: measured.KindTrace, Reduces: "log"}
 	}
 	says(t, answer(r), "2.00× the throughput of rwmutex on small at 2 threads|!leaves out")
 }
 
 func TestAVariantWithoutFiguresIsNoCandidate(t *testing.T) {
 	r := namedRun("a 2 rwmutex=1 epoch=2")
-	r.Scorecard, r.Facts.Named, r.Checks = true, false, []result.Check{{Variant: "hekaton"}}
+	r.Scorecard, r.Facts.Named, r.Checks = true, false, []measured.Check{{Variant: "hekaton"}}
 	says(t, answer(r), "Choose epoch")
 }
 

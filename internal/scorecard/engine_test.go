@@ -5,15 +5,15 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
 // withCPUTime gives the rows 1, 2, 3 µs and so on.
-func withCPUTime(r *result.Run) *result.Run {
-	for _, rows := range [][]result.Row{r.Rows, r.Store} {
+func withCPUTime(r *measured.Run) *measured.Run {
+	for _, rows := range [][]measured.Row{r.Rows, r.Store} {
 		for i := range rows {
-			rows[i].Metrics = []result.Metric{{Name: "cpu-ns/op", Value: 1000 * float64(i+1)}}
+			rows[i].Metrics = []measured.Metric{{Name: "cpu-ns/op", Value: 1000 * float64(i+1)}}
 		}
 	}
 	return r
@@ -38,7 +38,7 @@ func TestCPUTimeOfACommit(t *testing.T) {
 
 func TestATieOnFewCPUsNamesThePrediction(t *testing.T) {
 	const command, none = "More cores: xbench predict -variant rwmutex,epoch -workload session-guarded/work=", "!predict"
-	on := func(cpus int, r *result.Run) string {
+	on := func(cpus int, r *measured.Run) string {
 		r.Facts.Procs, r.Env.Allowed, r.Env.Online = cpus, "0-63", "0-63"
 		return answer(r)
 	}
@@ -64,7 +64,7 @@ func TestATieOnFewCPUsNamesThePrediction(t *testing.T) {
 		command+"5us/active=8")
 	for ns, want := range map[float64]string{30_400: "30us", 2e6: "1ms"} {
 		r := ownMixRun("ycsb-a/work=17us 2 rwmutex=1 epoch=1", "")
-		r.Rows[0].Metrics = []result.Metric{{Name: "cpu-ns/op", Value: ns}}
+		r.Rows[0].Metrics = []measured.Metric{{Name: "cpu-ns/op", Value: ns}}
 		says(t, on(2, r), command+want+"|!active")
 	}
 	for speed, want := range map[string]string{"1": command + "20us", "2": none} {
@@ -81,19 +81,19 @@ func TestATieOnFewCPUsNamesThePrediction(t *testing.T) {
 
 func TestOnlyAWholePassReplacesTheColumnOfChecks(t *testing.T) {
 	const column, sentence = "commits/s check|!All passed", "!commits/s check|All passed checks, which are no proof."
-	for want, edits := range map[string][]func(*result.Run){
-		sentence: {func(*result.Run) {}},
+	for want, edits := range map[string][]func(*measured.Run){
+		sentence: {func(*measured.Run) {}},
 		column: {
-			func(r *result.Run) { r.Checks = slices.Delete(r.Checks, 0, 1) },
-			func(r *result.Run) { r.Checks[1].Vacuous = true },
-			func(r *result.Run) { r.Checks[1].Violation = "wrong" },
-			func(r *result.Run) { r.Endurance = []result.Endurance{{Variant: "epoch", Stalls: true}} },
-			func(r *result.Run) { r.Scorecard = false },
+			func(r *measured.Run) { r.Checks = slices.Delete(r.Checks, 0, 1) },
+			func(r *measured.Run) { r.Checks[1].Vacuous = true },
+			func(r *measured.Run) { r.Checks[1].Violation = "wrong" },
+			func(r *measured.Run) { r.Endurance = []measured.Endurance{{Variant: "epoch", Stalls: true}} },
+			func(r *measured.Run) { r.Scorecard = false },
 		},
 	} {
 		for _, edit := range edits {
 			r := defaultRun("ycsb-a 2 rwmutex=1 epoch=2")
-			r.Checks = []result.Check{{Variant: "rwmutex", Operations: 1}, {Variant: "epoch", Operations: 1}}
+			r.Checks = []measured.Check{{Variant: "rwmutex", Operations: 1}, {Variant: "epoch", Operations: 1}}
 			edit(r)
 			says(t, strings.Join(strings.Fields(Text(verdict.Decide(r), false, 100)), " "), want)
 		}

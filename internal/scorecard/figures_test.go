@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
 )
@@ -99,7 +99,7 @@ var (
 
 func TestTiesAndLossesHaveEvidence(t *testing.T) {
 	ties, doubts := 0, 0
-	eachVerdict(t, func(t *testing.T, r *result.Run, v *verdict.Verdict) {
+	eachVerdict(t, func(t *testing.T, r *measured.Run, v *verdict.Verdict) {
 		if v.Swept || v.Choice.At != "" || v.Choice.Outcome == verdict.FewSamples || v.Leader == nil {
 			return
 		}
@@ -138,7 +138,7 @@ func TestANoisyTieIsNoTie(t *testing.T) {
 	says(t, answer(namedRun("a 2 hekaton=20 rwmutex=1 sharded=0.1,1,10")), "This run cannot tell the others apart.")
 	r = ownMixRun("ycsb-a/hold=1s 2 rwmutex=1 sharded=0.2,1,5", "")
 	for i := range r.Rows {
-		r.Rows[i].Metrics = []result.Metric{{Name: verdict.HeapGrowth, Value: 5}}
+		r.Rows[i].Metrics = []measured.Metric{{Name: verdict.HeapGrowth, Value: 5}}
 	}
 	says(t, answer(r), "No winner: a reader that|This run cannot tell rwmutex and sharded apart|! tie")
 	says(t, answer(namedRun("a 2 rwmutex=0.1 epoch=1 epoch-tsc=0.2,1.05,5")), "Choose epoch: |!cannot tell|! tie")
@@ -194,7 +194,7 @@ func TestALagWithGapsIsLeftOut(t *testing.T) {
 	r.Designs = append(evidence.Designs{{Variant: "mine", Source: "1"}}, r.Designs...)
 	for i, variant := range []string{"rwmutex", "mine", "hekaton"} {
 		r.Endurance = append(r.Endurance,
-			result.Endurance{Variant: variant, Intervals: []result.Interval{{LagTransactions: int64(771 + i)}}})
+			measured.Endurance{Variant: variant, Intervals: []measured.Interval{{LagTransactions: int64(771 + i)}}})
 	}
 	says(t, flatText(r), " 772 ")
 	r.Endurance[len(r.Endurance)-2].LagHasGaps = true

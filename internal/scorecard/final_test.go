@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
 )
@@ -18,7 +18,7 @@ import (
 type speeds map[string]float64
 
 // contest returns a run with a final. sharded wins outside the store. Each round in the store has the given noise.
-func contest(changed speeds, noise float64, seed uint64) *result.Run {
+func contest(changed speeds, noise float64, seed uint64) *measured.Run {
 	designs := []scorecardtest.Design{
 		{Name: "rwmutex", Store: 1}, {Name: "sharded", Store: 1.1, Alone: 99}, {Name: "epoch", Store: 1.94},
 		{Name: "epoch-tsc", Store: 1.9}, {Name: "osic", Store: 1.98}, {Name: "hekaton", Store: 2},
@@ -31,7 +31,7 @@ func contest(changed speeds, noise float64, seed uint64) *result.Run {
 	}
 	r, rng := scorecardtest.Run(designs...), rand.New(rand.NewPCG(seed, 0))
 	r.Designs = append(r.Designs, scorecardtest.SessionsOnly("osic"), scorecardtest.SessionsOnly("hekaton"))
-	sample := func(variants []string, rounds int) (rows []result.Row) {
+	sample := func(variants []string, rounds int) (rows []measured.Row) {
 		for _, d := range designs {
 			if row := scorecardtest.Row(d.Name, "tpc-b", 2, rounds, d.Store); slices.Contains(variants, d.Name) {
 				for i := range row.Slices {
@@ -47,7 +47,7 @@ func contest(changed speeds, noise float64, seed uint64) *result.Run {
 	return r
 }
 
-func flatText(r *result.Run, failed ...string) string {
+func flatText(r *measured.Run, failed ...string) string {
 	return strings.Join(strings.Fields(Text(verdict.Decide(verdict.Excluding(r, failed)), true, 100)), " ")
 }
 
@@ -120,7 +120,7 @@ func TestNoisyContests(t *testing.T) {
 		if slices.Equal(v.Choice.Chosen, []string{"epoch"}) {
 			chosen++
 		}
-		r.Facts = result.RunFacts{Baseline: "hekaton"}
+		r.Facts = measured.RunFacts{Baseline: "hekaton"}
 		if f := verdict.Decide(r).Line("epoch").Speedup; f.Lo <= 0.97 && 0.97 <= f.Hi {
 			covered++
 		}
@@ -174,12 +174,12 @@ func TestBusyStoreAndClients(t *testing.T) {
 		}
 	}
 	for i := range r.Final {
-		r.Final[i].Metrics = []result.Metric{{Name: "vacuumed-versions/op"}}
+		r.Final[i].Metrics = []measured.Metric{{Name: "vacuumed-versions/op"}}
 	}
-	p99 := result.Latency{Quantiles: []result.Quantile{{Q: 0.99, Nanoseconds: 42e3}}}
+	p99 := measured.Latency{Quantiles: []measured.Quantile{{Q: 0.99, Nanoseconds: 42e3}}}
 	for unserved, variant := range []string{"epoch", "hekaton"} {
 		row := scorecardtest.Row(variant, "ycsb-a", 64, 1, 1)
-		row.Responses = []result.Response{{Rate: 1e5, Latency: p99, Unserved: int64(unserved)}}
+		row.Responses = []measured.Response{{Rate: 1e5, Latency: p99, Unserved: int64(unserved)}}
 		r.Clients = append(r.Clients, row)
 	}
 	for _, want := range []string{" 1.94±0% 42 µs 5 MiB 5.0M steady", " 2.00±0% over ", "64 clients, 100k", "lower -rate"} {

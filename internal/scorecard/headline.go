@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
@@ -140,9 +140,9 @@ func perVariant(v *verdict.Verdict, figure func(*verdict.Line) string) string {
 // held words a metric of a variant beside the long reader. The memory cap makes it a lower bound.
 func held(name string, text func(float64) string) func(*verdict.Line) string {
 	return func(l *verdict.Line) string {
-		row := cmp.Or(l.Held, new(result.Row))
+		row := cmp.Or(l.Held, new(measured.Row))
 		if x, ok := row.Metric(name); ok {
-			return when(slices.ContainsFunc(row.Slices, func(s result.Slice) bool { return s.Capped }), "≥") + text(x)
+			return when(slices.ContainsFunc(row.Slices, func(s measured.Slice) bool { return s.Capped }), "≥") + text(x)
 		}
 		return Missing
 	}

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // inModes returns a run of one variant, with the speeds in each of the modes unpinned, pinned, and pinned with gc off.
-func inModes(speeds ...string) *result.Run {
+func inModes(speeds ...string) *measured.Run {
 	r := namedRun("a 2 epoch=1")
 	r.Rows = nil
 	for i, speed := range speeds {
@@ -24,7 +24,7 @@ func inModes(speeds ...string) *result.Run {
 
 func TestOneVariantComparesItsModes(t *testing.T) {
 	const scope = " its unpinned throughput on a at 2 threads on 2 CPUs."
-	for want, r := range map[string]*result.Run{
+	for want, r := range map[string]*measured.Run{
 		"Pinning pays: with gc ballast, epoch has 2.00× (±0%)" + scope + "|!With gc":           inModes("1", "2"),
 		"Pinning costs throughput: with gc ballast, epoch has 0.50× (±0%)":                     inModes("2", "1"),
 		"Pinning makes little difference: |!-slices":                                           inModes("1", "1.04"),

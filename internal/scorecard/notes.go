@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 	"xidlab/internal/verdict"
 )
@@ -53,10 +53,10 @@ func Warnings(v *verdict.Verdict) []string {
 		lacks := strings.Join(lacks(r, l), ", ")
 		list = append(list, when(lacks != "", l.Variant+" lacks "+lacks+", so it skips that work."))
 	}
-	shared := func(row *result.Row) bool { return !row.Facts.Kind.OnStore() && rank.Oversubscribed(r, row.Threads) }
+	shared := func(row *measured.Row) bool { return !row.Facts.Kind.OnStore() && rank.Oversubscribed(r, row.Threads) }
 	list = append(list,
 		when(slices.ContainsFunc(cases, gcOff), "The Go GC was off, which favours variants that allocate."),
-		when(slices.ContainsFunc(v.Named, func(row *result.Row) bool { return rank.Unequal(r, row) }),
+		when(slices.ContainsFunc(v.Named, func(row *measured.Row) bool { return rank.Unequal(r, row) }),
 			rank.UnequalWork),
 		when(!v.OnStage(v.Scope) && slices.ContainsFunc(cases, shared),
 			"The threads shared CPUs, so the figures include scheduling delays."),
@@ -81,10 +81,10 @@ const unreliableMark = "? marks threads that often waited for a CPU, or external
 
 func unreliable(l *verdict.Line) bool { return l.Speedup != nil && l.Speedup.Unreliable }
 
-func gcOff(row *result.Row) bool { return row.GC == "off" }
+func gcOff(row *measured.Row) bool { return row.GC == "off" }
 
 // NoFinalist returns a warning if the baseline that the user has named for r was not in its final.
-func NoFinalist(r *result.Run) []string {
+func NoFinalist(r *measured.Run) []string {
 	named := r.Facts.Baseline
 	m := rank.New(verdict.FinalCases(r))
 	if m != nil && m.Baseline != named && slices.Contains(r.StoreRun().Variants(), named) {
@@ -95,14 +95,14 @@ func NoFinalist(r *result.Run) []string {
 }
 
 // lacks returns the missing capabilities for which a variant skipped any work.
-func lacks(r *result.Run, l *verdict.Line) []string {
-	lacks, rows := slices.Clone(cmp.Or(l.Endurance, new(result.Endurance)).Lacks), r.Headline()
+func lacks(r *measured.Run, l *verdict.Line) []string {
+	lacks, rows := slices.Clone(cmp.Or(l.Endurance, new(measured.Endurance)).Lacks), r.Headline()
 	for _, s := range r.Skipped {
 		if s.Variant == l.Variant && s.Lacks != format.PlainCalls && s.Lacks != format.Vacuum { // said elsewhere
 			lacks = append(lacks, s.Lacks)
 		}
 	}
-	for _, row := range verdict.Only(rows, func(row *result.Row) bool { return row.Variant == l.Variant }) {
+	for _, row := range verdict.Only(rows, func(row *measured.Row) bool { return row.Variant == l.Variant }) {
 		lacks = append(lacks, row.Lacks(rows...)...)
 	}
 	for i := range lacks {
@@ -138,7 +138,7 @@ func Limits(v *verdict.Verdict) (limits []string) {
 			and(distinct(s.Cases, workloadOf(v))) + " on " + Threads(s, "worker") + "."}, values(v),
 			[]string{CPULimit(s.CPUs)})
 	}
-	reduced := func(row *result.Row) bool { return row.Facts.Reduces != "" }
+	reduced := func(row *measured.Row) bool { return row.Facts.Reduces != "" }
 	return present(slices.Concat(limits, []string{rank.MissingFeatures(r, variants, false)},
 		CheckNotes(r.Checks), r.Designs.ModelNote(variants), []string{
 			when(slices.ContainsFunc(v.Columns[verdict.Trace].Cases, reduced),
@@ -153,9 +153,9 @@ func Limits(v *verdict.Verdict) (limits []string) {
 func CPULimit(cpus int) string { return "This curve holds for " + format.Plural(cpus, "CPU") + "." }
 
 // CheckNotes says what the short checks without a violation show.
-func CheckNotes(checks []result.Check) (notes []string) {
+func CheckNotes(checks []measured.Check) (notes []string) {
 	var operations []int
-	var passed []result.Check
+	var passed []measured.Check
 	var vacuous []string
 	for _, c := range checks {
 		if c.Passed() {

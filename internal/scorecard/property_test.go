@@ -10,9 +10,9 @@ import (
 	"sync"
 	"testing"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testsize"
 	"xidlab/internal/verdict"
@@ -20,7 +20,7 @@ import (
 
 // ratios returns the throughput of a over that of b in each round. It takes the geometric mean of the cases of a
 // workload, and then that of the workloads. It returns nil unless both variants have every case.
-func ratios(rows []result.Row, a, b string) (rounds []float64) {
+func ratios(rows []measured.Row, a, b string) (rounds []float64) {
 	logs := map[string]map[string][]float64{} // by workload and case
 	count := map[string]int{}
 	for _, row := range rows {
@@ -55,10 +55,10 @@ func ratios(rows []result.Row, a, b string) (rounds []float64) {
 }
 
 // direct computes a figure from the samples of its scope. The rounds identify the stage, as the final has the most.
-func direct(r *result.Run, f *verdict.Figure) float64 {
-	for _, stage := range [][]result.Row{r.Rows, r.Store, r.Final, r.Work} {
-		rows := slices.DeleteFunc(slices.Clone(stage), func(row result.Row) bool {
-			return !slices.ContainsFunc(f.Cases, func(c *result.Row) bool {
+func direct(r *measured.Run, f *verdict.Figure) float64 {
+	for _, stage := range [][]measured.Row{r.Rows, r.Store, r.Final, r.Work} {
+		rows := slices.DeleteFunc(slices.Clone(stage), func(row measured.Row) bool {
+			return !slices.ContainsFunc(f.Cases, func(c *measured.Row) bool {
 				return c.FullName() == row.FullName() && c.Threads == row.Threads
 			})
 		})
@@ -70,7 +70,7 @@ func direct(r *result.Run, f *verdict.Figure) float64 {
 }
 
 type decided struct {
-	run *result.Run
+	run *measured.Run
 	*verdict.Verdict
 }
 
@@ -83,7 +83,7 @@ var randomRuns = sync.OnceValue(func() (list []decided) {
 })
 
 // eachVerdict calls check for the verdict of each random run, and for those of its values.
-func eachVerdict(t *testing.T, check func(t *testing.T, r *result.Run, v *verdict.Verdict)) {
+func eachVerdict(t *testing.T, check func(t *testing.T, r *measured.Run, v *verdict.Verdict)) {
 	t.Helper()
 	for seed, d := range randomRuns() {
 		r, v := d.run, d.Verdict
@@ -99,7 +99,7 @@ var quotedRatio = regexp.MustCompile(`([0-9.]+)×`)
 
 func TestQuotedRatiosComeFromTheSamples(t *testing.T) {
 	seen := map[string]int{}
-	eachVerdict(t, func(t *testing.T, r *result.Run, v *verdict.Verdict) {
+	eachVerdict(t, func(t *testing.T, r *measured.Run, v *verdict.Verdict) {
 		var computed []string
 		for _, part := range append([]*verdict.Verdict{v}, v.Values...) {
 			for name, f := range map[string]*verdict.Figure{"gain": part.Gain, "work": part.WithWork,
@@ -127,7 +127,7 @@ func TestQuotedRatiosComeFromTheSamples(t *testing.T) {
 }
 
 func TestNoCaseIsBelowTheWorst(t *testing.T) {
-	eachVerdict(t, func(t *testing.T, r *result.Run, v *verdict.Verdict) {
+	eachVerdict(t, func(t *testing.T, r *measured.Run, v *verdict.Verdict) {
 		for _, l := range v.Lines {
 			if v.Worst == nil || l.Failed || l.Family == v.Leader.Family || v.Timestamps && !l.Timestamps {
 				continue
@@ -135,7 +135,7 @@ func TestNoCaseIsBelowTheWorst(t *testing.T) {
 			for _, setting := range v.Choice.Basis {
 				for _, c := range v.Columns[setting].Cases {
 					f := verdict.Figure{Of: v.Leader.Variant, Over: l.Variant,
-						Scope: verdict.Scope{Cases: []*result.Row{c}}}
+						Scope: verdict.Scope{Cases: []*measured.Row{c}}}
 					if f.N = len(c.Slices); setting == verdict.Store && l.InFinal() && v.Leader.InFinal() {
 						f.N = len(r.Final[0].Slices)
 					}
@@ -149,7 +149,7 @@ func TestNoCaseIsBelowTheWorst(t *testing.T) {
 }
 
 func TestOnlyEligibleVariantsAreChosen(t *testing.T) {
-	eachVerdict(t, func(t *testing.T, r *result.Run, v *verdict.Verdict) {
+	eachVerdict(t, func(t *testing.T, r *measured.Run, v *verdict.Verdict) {
 		out := slices.Clone(r.Facts.Excluded)
 		for i, c := range r.Checks {
 			if c.Violation != "" || r.Endurance[i].Grows {
@@ -168,8 +168,8 @@ func TestOnlyEligibleVariantsAreChosen(t *testing.T) {
 
 func TestAFinalDecidesOnlyWithEveryCase(t *testing.T) {
 	damaged := 0
-	eachVerdict(t, func(t *testing.T, r *result.Run, v *verdict.Verdict) {
-		if v.Choice.At != "" || len(r.Final) == 0 || slices.ContainsFunc(r.Final, func(row result.Row) bool {
+	eachVerdict(t, func(t *testing.T, r *measured.Run, v *verdict.Verdict) {
+		if v.Choice.At != "" || len(r.Final) == 0 || slices.ContainsFunc(r.Final, func(row measured.Row) bool {
 			return row.Workload == "ycsb-a"
 		}) {
 			return
@@ -186,7 +186,7 @@ func TestAFinalDecidesOnlyWithEveryCase(t *testing.T) {
 }
 
 func TestNeitherBaselineNorStorageChangesAChoice(t *testing.T) {
-	eachVerdict(t, func(t *testing.T, r *result.Run, v *verdict.Verdict) {
+	eachVerdict(t, func(t *testing.T, r *measured.Run, v *verdict.Verdict) {
 		if v.Choice.At != "" {
 			return
 		}

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 	"xidlab/internal/verdict"
@@ -145,9 +145,9 @@ func addPipeline(v *verdict.Verdict) string {
 func leftOut(v *verdict.Verdict) string {
 	var counted []string
 	for _, s := range v.Choice.Basis {
-		counted = append(counted, distinct(v.Columns[s].Cases, (*result.Row).FullName)...)
+		counted = append(counted, distinct(v.Columns[s].Cases, (*measured.Row).FullName)...)
 	}
-	left := verdict.Only(distinct(v.Named, (*result.Row).FullName), func(name string) bool {
+	left := verdict.Only(distinct(v.Named, (*measured.Row).FullName), func(name string) bool {
 		return !slices.Contains(counted, name)
 	})
 	left = present(append(left, when(v.OwnMix && len(v.Run.Store) > 0, "the store's default workloads"))...)

@@ -6,15 +6,15 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
 func TestAFigureIsNeverQuotedWithoutSamples(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 epoch=2")
 	r.Designs = append(r.Designs, evidence.Design{Variant: "mine", Source: "hash"})
-	r.Rows, r.Endurance = rows("short 2 rwmutex=1 epoch=6 mine=2"), []result.Endurance{{Variant: "mine", Grows: true}}
+	r.Rows, r.Endurance = rows("short 2 rwmutex=1 epoch=6 mine=2"), []measured.Endurance{{Variant: "mine", Grows: true}}
 	says(t, answer(r), "epoch has 3.00× the throughput of mine when measured with sessions.|! 0×")
 	r.Rows = rows("short 2 rwmutex=1 epoch=6; a 2 mine=2")
 	says(t, answer(r), "!throughput of mine")
@@ -43,7 +43,7 @@ func TestTheHeadlineAgreesWithTheCurve(t *testing.T) {
 }
 
 func TestOneOutlierMakesNoTie(t *testing.T) {
-	nine := func(speeds string) *result.Run {
+	nine := func(speeds string) *measured.Run {
 		r := namedRun("a 2 rwmutex=0.1 b=0.1 c=0.1 d=0.1 e=0.1 sharded=2 epoch=" + speeds)
 		for i := range r.Rows {
 			r.Rows[i].Slices = r.Rows[i].Slices[:9]
@@ -102,12 +102,12 @@ func TestLoadMarksOnlyItsSamples(t *testing.T) {
 }
 
 // respond gives a row response times at a rate. Its samples have a p50 of 20 µs, and take the p99s in turn.
-func respond(row *result.Row, rate, pooled float64, p99s ...float64) {
-	latency := func(p99 float64) result.Latency {
-		return result.Latency{Quantiles: []result.Quantile{{Q: 0.5, Nanoseconds: 20e3},
+func respond(row *measured.Row, rate, pooled float64, p99s ...float64) {
+	latency := func(p99 float64) measured.Latency {
+		return measured.Latency{Quantiles: []measured.Quantile{{Q: 0.5, Nanoseconds: 20e3},
 			{Q: 0.99, Nanoseconds: 1e3 * p99}}}
 	}
-	r := result.Response{Rate: rate, Requests: 2, Latency: latency(pooled), Slices: row.Slices[:1]}
+	r := measured.Response{Rate: rate, Requests: 2, Latency: latency(pooled), Slices: row.Slices[:1]}
 	for i := range 9 {
 		r.Samples = append(r.Samples, latency(p99s[i%len(p99s)]))
 	}
@@ -117,7 +117,7 @@ func respond(row *result.Row, rate, pooled float64, p99s ...float64) {
 func TestResponseTimes(t *testing.T) {
 	r := ownMixRun("ycsb-a 2 rwmutex=1 epoch=2", "")
 	base, epoch := &r.Rows[0], &r.Rows[1]
-	for _, row := range []*result.Row{base, epoch} {
+	for _, row := range []*measured.Row{base, epoch} {
 		respond(row, 0, 7, 7) // the closed loop
 	}
 	respond(epoch, 5e4, 100, 90, 100, 110)
@@ -136,7 +136,7 @@ func TestResponseTimes(t *testing.T) {
 		"up.|"+
 		"p50 p99 check epoch 2.00±0% 2.00M 20 µs ±0% 100 µs ±10% - rwmutex 1.00 1.00M 20 µs ±0% too noisy -|"+
 		"p50, p99: ycsb-a at 50.0k commits/s from 2 clients, in requests of 1; unpinned, gc ballast.|!7 µs")
-	epoch.Responses[1].Slices = []result.Slice{{Ops: 1e6, Seconds: 1, Busy: true}}
+	epoch.Responses[1].Slices = []measured.Slice{{Ops: 1e6, Seconds: 1, Busy: true}}
 	says(t, flatText(r), "2.00M too noisy too noisy")
 	base.Responses = base.Responses[2:]
 	says(t, flatText(r), "rwmutex 1.00 1.00M - - -|At 50.0k commits/s, the response time p50 is too noisy;")

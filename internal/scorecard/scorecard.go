@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
@@ -108,7 +108,7 @@ func duration(ns float64) string {
 }
 
 // distinct returns the different descriptions of some cases.
-func distinct(cases []*result.Row, describe func(*result.Row) string) (list []string) {
+func distinct(cases []*measured.Row, describe func(*measured.Row) string) (list []string) {
 	for _, row := range cases {
 		if s := describe(row); !slices.Contains(list, s) {
 			list = append(list, s)
@@ -119,13 +119,13 @@ func distinct(cases []*result.Row, describe func(*result.Row) string) (list []st
 
 // Threads counts those of a scope, as in "2 and 256 workers".
 func Threads(s verdict.Scope, noun string) string {
-	counts := distinct(s.Cases, func(row *result.Row) string { return strconv.Itoa(row.Threads) })
+	counts := distinct(s.Cases, func(row *measured.Row) string { return strconv.Itoa(row.Threads) })
 	return and(counts) + " " + noun + when(!slices.Equal(counts, []string{"1"}), "s")
 }
 
 // workloadOf names the family of a case. A mix of the user's in the store keeps its parameters.
-func workloadOf(v *verdict.Verdict) func(*result.Row) string {
-	return func(row *result.Row) string {
+func workloadOf(v *verdict.Verdict) func(*measured.Row) string {
+	return func(row *measured.Row) string {
 		if v.OwnMix && row.Facts.Kind.OnStore() {
 			return row.FullName()
 		}
@@ -148,7 +148,7 @@ func phrasesOf(settings []verdict.Setting) string {
 
 // where names the workloads of a scope. It completes "it has 2× the throughput".
 func where(v *verdict.Verdict, s verdict.Scope) string {
-	switch names := distinct(s.Cases, (*result.Row).FullName); {
+	switch names := distinct(s.Cases, (*measured.Row).FullName); {
 	case v.OwnMix && slices.Contains(s.Settings, verdict.Store), len(v.Named) > 0 && !v.Run.Scorecard:
 		if len(names) > 2 {
 			return "in the mean of " + format.Plural(len(names), "workload") + " at " + Threads(s, "thread")

@@ -7,20 +7,20 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
 )
 
 // defaultRun returns a new run in which the store stage decides.
-func defaultRun(store string) *result.Run {
+func defaultRun(store string) *measured.Run {
 	r := withClasses(namedRun("txn 2 rwmutex=1"))
 	r.Scorecard, r.Facts.Named, r.Facts.Procs, r.Rows, r.Store = true, false, 2, nil, storeRows(store)
 	return r
 }
 
 // order lists the standings. A star marks those with a colour.
-func order(r *result.Run) string {
+func order(r *measured.Run) string {
 	var list []string
 	for _, s := range verdict.Decide(r).Standings {
 		list = append(list, s.Variant+map[bool]string{true: "*"}[s.Marked])
@@ -31,24 +31,24 @@ func order(r *result.Run) string {
 func TestFolding(t *testing.T) {
 	const unfolded = "epoch* epoch-tsc engine* rwmutex"
 	for name, c := range map[string]struct {
-		edit func(*result.Run)
+		edit func(*measured.Run)
 		want string
 	}{
-		"by default":   {func(*result.Run) {}, "epoch* engine* rwmutex"},
-		"selected":     {func(r *result.Run) { r.Facts.OwnVariants = true }, unfolded},
-		"the baseline": {func(r *result.Run) { r.Facts.Baseline = "epoch-tsc" }, unfolded},
-		"the user's":   {func(r *result.Run) { r.Designs[0].Source = "hash" }, "epoch* epoch-tsc* engine* rwmutex"},
-		"vacuous":      {func(r *result.Run) { r.Checks = []result.Check{{Variant: "epoch-tsc"}} }, unfolded},
-		"stalls": {func(r *result.Run) { r.Endurance = []result.Endurance{{Variant: "epoch-tsc", Stalls: true}} },
+		"by default":   {func(*measured.Run) {}, "epoch* engine* rwmutex"},
+		"selected":     {func(r *measured.Run) { r.Facts.OwnVariants = true }, unfolded},
+		"the baseline": {func(r *measured.Run) { r.Facts.Baseline = "epoch-tsc" }, unfolded},
+		"the user's":   {func(r *measured.Run) { r.Designs[0].Source = "hash" }, "epoch* epoch-tsc* engine* rwmutex"},
+		"vacuous":      {func(r *measured.Run) { r.Checks = []measured.Check{{Variant: "epoch-tsc"}} }, unfolded},
+		"stalls": {func(r *measured.Run) { r.Endurance = []measured.Endurance{{Variant: "epoch-tsc", Stalls: true}} },
 			unfolded},
-		"wrong": {func(r *result.Run) { r.Checks = []result.Check{{Variant: "epoch-tsc", Violation: "wrong"}} },
+		"wrong": {func(r *measured.Run) { r.Checks = []measured.Check{{Variant: "epoch-tsc", Violation: "wrong"}} },
 			"epoch* engine* rwmutex epoch-tsc"},
-		"wins": {func(r *result.Run) { r.Store = storeRows("mix 2 rwmutex=1 epoch=3 epoch-tsc=4") },
+		"wins": {func(r *measured.Run) { r.Store = storeRows("mix 2 rwmutex=1 epoch=3 epoch-tsc=4") },
 			"epoch-tsc* epoch rwmutex"},
-		"no other design": {func(r *result.Run) { r.Store = storeRows("mix 2 epoch=3 epoch-tsc=2") }, "epoch* epoch-tsc"},
-		"its default stalls": {func(r *result.Run) {
+		"no other design": {func(r *measured.Run) { r.Store = storeRows("mix 2 epoch=3 epoch-tsc=2") }, "epoch* epoch-tsc"},
+		"its default stalls": {func(r *measured.Run) {
 			r.Store = storeRows("mix 2 rwmutex=1 epoch=3 epoch-tsc=2 sharded=4")
-			r.Endurance = []result.Endurance{{Variant: "epoch", Stalls: true}}
+			r.Endurance = []measured.Endurance{{Variant: "epoch", Stalls: true}}
 		}, "sharded* epoch epoch-tsc rwmutex"},
 	} {
 		r := defaultRun("mix 2 rwmutex=1 engine=2 epoch=3 epoch-tsc=2.9")
@@ -61,9 +61,9 @@ func TestFolding(t *testing.T) {
 // The samples of rwmutex have a median of 1M commits/s on 2 workers, and of 4M on 8.
 func TestShortTable(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 epoch=2 sharded=0.5 readview=1.5; mix 8 rwmutex=1 epoch=2 sharded=0.5 readview=1.5")
-	r.Checks = []result.Check{{Variant: "epoch", Operations: 9}, {Variant: "sharded", Operations: 9, Vacuous: true},
+	r.Checks = []measured.Check{{Variant: "epoch", Operations: 9}, {Variant: "sharded", Operations: 9, Vacuous: true},
 		{Variant: "readview", Operations: 9}}
-	r.Endurance = []result.Endurance{{Variant: "readview", Grows: true}}
+	r.Endurance = []measured.Endurance{{Variant: "readview", Grows: true}}
 	says(t, flatText(r), "variant speed-up over rwmutex commits/s check epoch 2.00±0% 4.00M pass "+
 		"readview 1.50±0% 3.00M grows rwmutex 1.00 2.00M - sharded 0.50±0% 1.00M vacuous In-memory mix; 2 and 8 "+
 		"workers.|"+
@@ -110,12 +110,12 @@ func TestNamedBaseline(t *testing.T) {
 }
 
 func TestLongReaderLeadsWithMemory(t *testing.T) {
-	held := func(text, swept string) *result.Run {
+	held := func(text, swept string) *measured.Run {
 		r := ownMixRun(text, swept)
 		for i, row := range r.Rows {
 			if _, ok := row.Param("hold"); ok {
 				mib := float64(len(row.Variant) * len(row.FullName()))
-				r.Rows[i].Metrics = []result.Metric{{Name: verdict.HeapGrowth, Value: mib},
+				r.Rows[i].Metrics = []measured.Metric{{Name: verdict.HeapGrowth, Value: mib},
 					{Name: oltp.RetainedVersions, Value: 1e3 * mib}}
 			}
 		}
@@ -162,7 +162,7 @@ func TestHeadlineClaimsNoMoreThanItsInterval(t *testing.T) {
 
 func TestConflictsAndSharedCPUsAreWarnings(t *testing.T) {
 	r := namedRun("mix 2 rwmutex=1 epoch=2; a 8 rwmutex=1 epoch=2")
-	r.Facts.Procs, r.Rows[1].Metrics = 2, []result.Metric{{Name: "write-conflicts-percent", Value: 60}}
+	r.Facts.Procs, r.Rows[1].Metrics = 2, []measured.Metric{{Name: "write-conflicts-percent", Value: 60}}
 	says(t, strings.Join(Warnings(verdict.Decide(r)), " "), "end in a write conflict on mix with 2 threads|shared CPUs")
 	if r.Facts.Procs, r.Rows[1].Metrics = 8, nil; slices.ContainsFunc(Warnings(verdict.Decide(r)), func(w string) bool {
 		return w != "This run did not check correctness."
@@ -181,7 +181,7 @@ func TestNoVerdictWithoutSamples(t *testing.T) {
 	r := namedRun("a 2 epoch=1")
 	r.Rows, r.Skipped = nil, []evidence.Skip{{Variant: "basic", Workload: "a", Lacks: "core.Retainer"}}
 	says(t, answer(r), "No recommendation: nothing was measured.")
-	r.Checks = []result.Check{{Variant: "epoch", Violation: "wrong"}}
+	r.Checks = []measured.Check{{Variant: "epoch", Violation: "wrong"}}
 	says(t, answer(r), "No recommendation: nothing was measured.|epoch violates")
 }
 
@@ -209,8 +209,8 @@ func TestDefaultOutputIsShort(t *testing.T) {
 		r.Designs.Of("osic").Facts.Lacks
 	r.Designs = append(r.Designs, evidence.Design{Variant: "procarray", Models: "PostgreSQL"})
 	for _, v := range r.StoreRun().Variants() {
-		r.Checks, r.Endurance = append(r.Checks, result.Check{Variant: v, Operations: 1}),
-			append(r.Endurance, result.Endurance{Variant: v})
+		r.Checks, r.Endurance = append(r.Checks, measured.Check{Variant: v, Operations: 1}),
+			append(r.Endurance, measured.Endurance{Variant: v})
 	}
 	const paths = 6 // words in the last three lines of xbench run
 	text := Text(verdict.Decide(r), false, 100)

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
 // otherRule makes each stored ranking choose its slowest variant, as a release with another rule might have.
-func otherRule(r *result.Run) *result.Run {
+func otherRule(r *measured.Run) *measured.Run {
 	r.Choices = verdict.Decide(r).Choices
 	for i, c := range r.Choices {
 		r.Choices[i].Tied, r.Choices[i].Chosen = c.Ranked, c.Ranked[len(c.Ranked)-1:]
@@ -47,16 +47,16 @@ func TestStoredChoicesOutrankTheRule(t *testing.T) {
 }
 
 func TestDamagedChoicesAreIgnored(t *testing.T) {
-	for name, damage := range map[string]func(*result.Choice){
-		"a later outcome":     func(c *result.Choice) { c.Outcome = "other" },
-		"no basis":            func(c *result.Choice) { c.Basis = nil },
-		"an unknown basis":    func(c *result.Choice) { c.Basis = append(c.Basis, "disk") },
-		"an unmeasured basis": func(c *result.Choice) { c.Basis = []string{"trace"} },
-		"one ranked":          func(c *result.Choice) { c.Ranked, c.Tied = c.Chosen, c.Chosen },
-		"one ranked twice":    func(c *result.Choice) { c.Ranked, c.Tied = []string{"rwmutex", "rwmutex"}, c.Chosen },
-		"an unknown variant":  func(c *result.Choice) { c.Ranked = append(c.Ranked, "other") },
-		"no choice":           func(c *result.Choice) { c.Chosen = nil },
-		"a choice that lost":  func(c *result.Choice) { c.Tied = c.Tied[:1] },
+	for name, damage := range map[string]func(*measured.Choice){
+		"a later outcome":     func(c *measured.Choice) { c.Outcome = "other" },
+		"no basis":            func(c *measured.Choice) { c.Basis = nil },
+		"an unknown basis":    func(c *measured.Choice) { c.Basis = append(c.Basis, "disk") },
+		"an unmeasured basis": func(c *measured.Choice) { c.Basis = []string{"trace"} },
+		"one ranked":          func(c *measured.Choice) { c.Ranked, c.Tied = c.Chosen, c.Chosen },
+		"one ranked twice":    func(c *measured.Choice) { c.Ranked, c.Tied = []string{"rwmutex", "rwmutex"}, c.Chosen },
+		"an unknown variant":  func(c *measured.Choice) { c.Ranked = append(c.Ranked, "other") },
+		"no choice":           func(c *measured.Choice) { c.Chosen = nil },
+		"a choice that lost":  func(c *measured.Choice) { c.Tied = c.Tied[:1] },
 	} {
 		r := otherRule(defaultRun("mix 2 rwmutex=1 sharded=2 epoch=3"))
 		damage(&r.Choices[0])

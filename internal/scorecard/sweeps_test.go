@@ -8,12 +8,12 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
 )
 
-func sweeps(r *result.Run) []verdict.Sweep { return verdict.Sweeps(r, verdict.Decide(r)) }
+func sweeps(r *measured.Run) []verdict.Sweep { return verdict.Sweeps(r, verdict.Decide(r)) }
 
 func outline(sweeps []verdict.Sweep, variant string) string {
 	var parts []string
@@ -40,9 +40,9 @@ func TestSweeps(t *testing.T) {
 	}
 
 	selected := *r
-	selected.Rows, selected.Stages = slices.Concat(r.Store, r.Lengths), result.Stages{}
+	selected.Rows, selected.Stages = slices.Concat(r.Store, r.Lengths), measured.Stages{}
 	for _, row := range r.Store[:2] { // the usual length, named
-		row.Params = append(slices.Clone(row.Params), result.Param{Key: "ops", Value: "1"})
+		row.Params = append(slices.Clone(row.Params), measured.Param{Key: "ops", Value: "1"})
 		selected.Rows = append(selected.Rows, row)
 	}
 	if got := outline(sweeps(&selected), "epoch"); got != want {
@@ -62,7 +62,7 @@ func TestSweepsUseTheRecordedDefaults(t *testing.T) {
 	r := namedRun("ycsb-a 2 epoch=1 epoch/block=8=2; ycsb-a/reads=80 2 epoch=1 epoch/block=8=2")
 	r.Designs = evidence.Designs{{Variant: "epoch", Facts: evidence.DesignFacts{Family: "epoch", Defaults: "/block=16"}}}
 	for i := range r.Rows {
-		r.Rows[i].Facts = result.RowFacts{Kind: result.KindStore, Defaults: "/reads=60"}
+		r.Rows[i].Facts = measured.RowFacts{Kind: measured.KindStore, Defaults: "/reads=60"}
 	}
 	values := map[string][]string{}
 	for _, w := range sweeps(r) {

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
@@ -147,7 +147,7 @@ func WholeTable(v *verdict.Verdict) *Table {
 	for _, s := range settings(v) {
 		t.add(s, func(l *verdict.Line) string { return cell(l.Columns[s]) })
 	}
-	endured := func(head string, text func(*result.Endurance) string) {
+	endured := func(head string, text func(*measured.Endurance) string) {
 		t.add(head, func(l *verdict.Line) string {
 			if l.Endurance == nil {
 				return Missing
@@ -156,8 +156,8 @@ func WholeTable(v *verdict.Verdict) *Table {
 		})
 	}
 	t.add("p99", response)
-	endured("heap", func(e *result.Endurance) string { return format.Fixed(float64(e.PeakHeap)/(1<<20), 0) + " MiB" })
-	endured("lag", func(e *result.Endurance) string { return cmp.Or(when(e.LagHasGaps, Missing), lag(e)) })
+	endured("heap", func(e *measured.Endurance) string { return format.Fixed(float64(e.PeakHeap)/(1<<20), 0) + " MiB" })
+	endured("lag", func(e *measured.Endurance) string { return cmp.Or(when(e.LagHasGaps, Missing), lag(e)) })
 	load := "no endurance run"
 	t.addStatus("verdict", (*verdict.Line).Health)
 	if e := v.Run.Endurance; len(e) > 0 {
@@ -177,7 +177,7 @@ func response(l *verdict.Line) string {
 }
 
 // lag returns the peak of the horizon's lag.
-func lag(e *result.Endurance) string {
+func lag(e *measured.Endurance) string {
 	lag := int64(0)
 	for _, v := range e.Intervals {
 		lag = max(lag, v.LagTransactions)

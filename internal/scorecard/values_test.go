@@ -7,13 +7,13 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/summary"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 )
 
 // withClasses adds the built-in engine with commit timestamps, and two of a user's.
-func withClasses(r *result.Run) *result.Run {
+func withClasses(r *measured.Run) *measured.Run {
 	r.Designs = slices.Clone(designs)
 	for _, name := range []string{"pipeline", "stamps", "other"} {
 		r.Designs = append(r.Designs, evidence.Design{Variant: name, SessionsOnly: true, Facts: evidence.DesignFacts{
@@ -23,15 +23,15 @@ func withClasses(r *result.Run) *result.Run {
 }
 
 // storeRows is like rows, for workloads with the parameters of the store.
-func storeRows(text string) []result.Row {
+func storeRows(text string) []measured.Row {
 	list := rows(text)
 	for i := range list {
-		list[i].Facts.Kind = result.KindStore
+		list[i].Facts.Kind = measured.KindStore
 	}
 	return list
 }
 
-func ownMixRun(text, swept string) *result.Run {
+func ownMixRun(text, swept string) *measured.Run {
 	r := withClasses(namedRun("mix 2 epoch=1"))
 	r.Rows, r.Facts.Swept = storeRows(text), swept
 	return r
@@ -62,7 +62,7 @@ func TestUsersClassComesFirst(t *testing.T) {
 	failed := func(variants ...string) string {
 		return strings.Join(Recommendation(verdict.Decide(verdict.Excluding(r, variants))), " ")
 	}
-	r.Checks = []result.Check{{Variant: "stamps"}, {Variant: "pipeline"}}
+	r.Checks = []measured.Check{{Variant: "stamps"}, {Variant: "pipeline"}}
 	says(t, failed("stamps"), "Choose pipeline if your rows|(no other|!add pipeline|stamps violates the contract")
 	says(t, failed("stamps", "pipeline"), "Only epoch is left|epoch needs xids in the rows.|!choose pipeline")
 }
@@ -112,11 +112,11 @@ func TestEachValueHasAVerdict(t *testing.T) {
 
 // Whatever rules a variant out of the whole run also rules it out at each value.
 func TestValuesRespectObjections(t *testing.T) {
-	for about, object := range map[string]func(r *result.Run, variant string){
-		"check":  func(r *result.Run, v string) { r.Checks = []result.Check{{Variant: v, Violation: "wrong"}} },
-		"growth": func(r *result.Run, v string) { r.Endurance = []result.Endurance{{Variant: v, Grows: true}} },
-		"stall":  func(r *result.Run, v string) { r.Endurance = []result.Endurance{{Variant: v, Stalls: true}} },
-		"sample": func(r *result.Run, v string) { r.Failures = []evidence.Failure{{Variant: v}} },
+	for about, object := range map[string]func(r *measured.Run, variant string){
+		"check":  func(r *measured.Run, v string) { r.Checks = []measured.Check{{Variant: v, Violation: "wrong"}} },
+		"growth": func(r *measured.Run, v string) { r.Endurance = []measured.Endurance{{Variant: v, Grows: true}} },
+		"stall":  func(r *measured.Run, v string) { r.Endurance = []measured.Endurance{{Variant: v, Stalls: true}} },
+		"sample": func(r *measured.Run, v string) { r.Failures = []evidence.Failure{{Variant: v}} },
 	} {
 		for _, variant := range []string{"epoch", "rwmutex"} {
 			r := ownMixRun("ycsb-a 2 rwmutex=1 sharded=2 epoch=4; ycsb-a/ops=9 2 rwmutex=8 sharded=2 epoch=4", "ops")

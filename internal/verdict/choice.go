@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 )
 
 // Up to closeLead, a variant is about as fast as another. Beyond clearLead, one disturbed round does not make it so.
@@ -46,9 +46,9 @@ func (d *decider) recommend() {
 
 // choose ranks the lines. It prefers a ranking that the run has stored, so a later rule leaves that run's verdict as it
 // is. The rule still ranks another set of variants, such as the one that remains after a check has excluded the choice.
-func (d *decider) choose(lines []*Line) (ch result.Choice) {
+func (d *decider) choose(lines []*Line) (ch measured.Choice) {
 	among := Names(Only(lines, (*Line).Eligible))
-	same := func(other result.Choice) bool { return other.At == d.at && slices.Equal(other.Among, among) }
+	same := func(other measured.Choice) bool { return other.At == d.at && slices.Equal(other.Among, among) }
 	if i := slices.IndexFunc(d.Run.Choices, same); i >= 0 && !d.Run.Partial && d.fits(d.Run.Choices[i]) {
 		ch = d.Run.Choices[i]
 	} else {
@@ -65,7 +65,7 @@ func (d *decider) choose(lines []*Line) (ch result.Choice) {
 }
 
 // fits reports whether a stored ranking is whole, and rests on samples that the run has.
-func (d *decider) fits(ch result.Choice) bool {
+func (d *decider) fits(ch measured.Choice) bool {
 	within := func(some, all []string) bool {
 		return len(some) > 0 && len(Only(all, func(v string) bool { return slices.Contains(some, v) })) == len(some)
 	}
@@ -76,7 +76,7 @@ func (d *decider) fits(ch result.Choice) bool {
 
 // dropOutrun ends a tie that rests on outliers. The interval of a ranking can be the range of its samples, so one
 // disturbed round would otherwise let a far slower variant tie. Stored rankings had that fault too.
-func (d *decider) dropOutrun(ch *result.Choice) {
+func (d *decider) dropOutrun(ch *measured.Choice) {
 	stays := func(variant string) bool {
 		a, b, _ := d.pair(d.Line(ch.Chosen[0]), d.Line(variant), ch.Basis)
 		leads := slices.Sorted(slices.Values(a.Rates.Ratios(b.Rates)))
@@ -113,7 +113,7 @@ func (d *decider) shared(lines []*Line) []Setting {
 
 // ranNamed reports whether l has a figure in each setting in which the user has named a workload.
 func (d *decider) ranNamed(l *Line) bool {
-	return !slices.ContainsFunc(d.Named, func(row *result.Row) bool {
+	return !slices.ContainsFunc(d.Named, func(row *measured.Row) bool {
 		s := settingOf[row.Facts.Kind]
 		return len(d.cases[s]) > 0 && !l.has(s)
 	})
@@ -127,26 +127,26 @@ func Confidence(candidates int) float64 {
 	return 1 - 2*(1-stats.DefaultConfidence)/float64(max(candidates-1, 2))
 }
 
-func (d *decider) byRule(lines []*Line) result.Choice {
+func (d *decider) byRule(lines []*Line) measured.Choice {
 	candidates, basis := d.candidates(lines)
 	switch {
 	case d.Run.Partial:
-		return result.Choice{Outcome: Incomplete}
+		return measured.Choice{Outcome: Incomplete}
 	case len(candidates) == 0:
-		return result.Choice{Outcome: NoneLeft}
+		return measured.Choice{Outcome: NoneLeft}
 	case len(d.Lines) == 1:
-		return result.Choice{Outcome: OneMeasured}
+		return measured.Choice{Outcome: OneMeasured}
 	case len(candidates) == 1:
-		return result.Choice{Outcome: OneLeft, Chosen: Names(candidates)}
+		return measured.Choice{Outcome: OneLeft, Chosen: Names(candidates)}
 	case len(basis) == 0:
-		return result.Choice{Outcome: NothingShared}
+		return measured.Choice{Outcome: NothingShared}
 	}
 	all := len(candidates)
 	if finalists := Only(candidates, (*Line).InFinal); len(finalists) > 1 && byStore(basis) {
 		candidates = finalists
 	}
 	confidence, ranked := Confidence(len(candidates)), d.fastestFirst(candidates, basis)
-	ch := result.Choice{Basis: basis, Outcome: Decided, Rounds: math.MaxInt, Needed: stats.Need(confidence)}
+	ch := measured.Choice{Basis: basis, Outcome: Decided, Rounds: math.MaxInt, Needed: stats.Need(confidence)}
 	tied := Only(ranked, func(l *Line) bool {
 		a, b, _ := d.pair(ranked[0], l, basis)
 		ch.Rounds = min(ch.Rounds, len(b.Rates))
@@ -174,7 +174,7 @@ func (d *decider) anchored(basis []Setting) bool {
 // are over the default baseline, whichever one the user has named.
 func (d *decider) ahead(l, other *Line, basis []Setting) float64 {
 	if !d.anchored(basis) {
-		defaults := append([]*Line{d.Line(result.Baseline)}, d.Lines...)
+		defaults := append([]*Line{d.Line(measured.Baseline)}, d.Lines...)
 		reference := first(defaults, func(l *Line) bool { return l.has(basis...) })
 		return d.ratio(l, reference, basis...).Median / d.ratio(other, reference, basis...).Median
 	}

@@ -6,16 +6,16 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )
 
 // Decide returns the verdict of r. It returns nil if r ranks nothing, as a run with -costs or -pace does.
-func Decide(r *result.Run) *Verdict { return decide(r, "") }
+func Decide(r *measured.Run) *Verdict { return decide(r, "") }
 
 // decide also serves each value of a parameter, which at names.
-func decide(r *result.Run, at string) *Verdict {
+func decide(r *measured.Run, at string) *Verdict {
 	d := read(r, at)
 	if d == nil {
 		return nil
@@ -39,7 +39,7 @@ func decide(r *result.Run, at string) *Verdict {
 type Violation struct{ Variant, Text string }
 
 // Violations returns those of the check, of the endurance runs and of the workloads.
-func Violations(r *result.Run) (list []Violation) {
+func Violations(r *measured.Run) (list []Violation) {
 	for _, c := range r.Checks {
 		list = append(list, Violation{c.Variant, c.Violation})
 	}
@@ -55,7 +55,7 @@ func Violations(r *result.Run) (list []Violation) {
 
 // Variants returns those that have a line in the verdict of r. Some may have no samples, such as one that cannot run
 // the workloads.
-func Variants(r *result.Run) (names []string) {
+func Variants(r *measured.Run) (names []string) {
 	add := func(variant string) {
 		if !slices.Contains(names, variant) {
 			names = append(names, variant)
@@ -79,9 +79,9 @@ func Variants(r *result.Run) (names []string) {
 	return names
 }
 
-// Excluding returns a copy of r with these variants as its [result.RunFacts.Excluded], except for those whose
+// Excluding returns a copy of r with these variants as its [measured.RunFacts.Excluded], except for those whose
 // violation r itself has found.
-func Excluding(r *result.Run, variants []string) *result.Run {
+func Excluding(r *measured.Run, variants []string) *measured.Run {
 	marked, own := *r, Violations(r)
 	marked.Facts.Excluded = Only(variants, func(variant string) bool {
 		return !slices.ContainsFunc(own, func(v Violation) bool { return v.Variant == variant })
@@ -100,13 +100,13 @@ type decider struct {
 	defaultBaseline string // the baseline if the user names none
 }
 
-var settingOf = map[result.Kind]Setting{
-	result.KindCalls: Alone, result.KindTrace: Trace, result.KindStore: Store, result.KindLevels: Store,
-	result.KindSessions: Sessions, result.KindHorizon: Sessions,
+var settingOf = map[measured.Kind]Setting{
+	measured.KindCalls: Alone, measured.KindTrace: Trace, measured.KindStore: Store, measured.KindLevels: Store,
+	measured.KindSessions: Sessions, measured.KindHorizon: Sessions,
 }
 
 // read gives each variant of r a line with its samples.
-func read(r *result.Run, at string) *decider {
+func read(r *measured.Run, at string) *decider {
 	if r.Facts.Costs || r.Facts.Paced {
 		return nil
 	}
@@ -144,8 +144,8 @@ func (d *decider) collect() {
 	if m := rank.New(d.Run); m != nil {
 		counts := func(b rank.Case) bool { return d.Run.Facts.Named || !rank.Unequal(d.Run, b.Row) }
 		d.defaultBaseline = m.Default
-		d.Baseline, d.all = m.Baseline, Only(measured(m.Cases(m.Threads...)), counts)
-		for _, b := range Only(measured(rank.WithoutFullTraces(m.Highest())), counts) {
+		d.Baseline, d.all = m.Baseline, Only(withSamples(m.Cases(m.Threads...)), counts)
+		for _, b := range Only(withSamples(rank.WithoutFullTraces(m.Highest())), counts) {
 			s := settingOf[b.Row.Facts.Kind]
 			if d.cases[s] = append(d.cases[s], b); d.Run.Facts.Named {
 				d.Named = append(d.Named, b.Row)
@@ -159,14 +159,14 @@ func (d *decider) collect() {
 	d.OwnMix = len(d.cases[Store]) > 0
 	if m := rank.New(d.Run.StoreRun()); m != nil && !d.OwnMix {
 		d.defaultBaseline = cmp.Or(d.defaultBaseline, m.Default)
-		if d.cases[Store] = measured(m.Cases(m.Ends()...)); d.Baseline == "" || m.Baseline == d.Run.Facts.Baseline {
+		if d.cases[Store] = withSamples(m.Cases(m.Ends()...)); d.Baseline == "" || m.Baseline == d.Run.Facts.Baseline {
 			d.Baseline = m.Baseline
 		}
 	}
 }
 
-// measured drops the cases that no variant ran in full.
-func measured(cases []rank.Case) []rank.Case {
+// withSamples drops the cases that no variant ran in full.
+func withSamples(cases []rank.Case) []rank.Case {
 	return Only(cases, func(b rank.Case) bool { return len(b.Entries) > 0 })
 }
 
@@ -210,4 +210,4 @@ func (d *decider) lines(variants []string) (lines []*Line) {
 }
 
 // BusyCPUs returns how many CPUs so many threads could use in r.
-func BusyCPUs(r *result.Run, threads int) int { return min(threads, cmp.Or(rank.CPUs(r), threads)) }
+func BusyCPUs(r *measured.Run, threads int) int { return min(threads, cmp.Or(rank.CPUs(r), threads)) }

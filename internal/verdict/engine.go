@@ -6,7 +6,7 @@ import (
 
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/measure/oltp/cpuwork"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )
 
@@ -15,7 +15,7 @@ const cpuMetric = "cpu-ns/op"
 
 // A CommitTime is the CPU time that the baseline needs for a commit. A user adjusts work until it is their engine's.
 type CommitTime struct {
-	Case *result.Row
+	Case *measured.Row
 	Ns   float64
 }
 
@@ -65,7 +65,7 @@ func (d *decider) openQuestion() *OpenQuestion {
 	}
 	for _, row := range f.Cases {
 		if _, ok := row.Param(oltp.WorkKey); ok {
-			q.Active = max(q.Active, int(Scope{Cases: []*result.Row{row}}.Most("active")))
+			q.Active = max(q.Active, int(Scope{Cases: []*measured.Row{row}}.Most("active")))
 		}
 	}
 	for _, t := range d.CommitTimes { // the prediction has no store, so its work includes the store's time
@@ -75,13 +75,13 @@ func (d *decider) openQuestion() *OpenQuestion {
 }
 
 // allWrite reports whether a good part of the transactions of each case is known to write.
-func allWrite(cases []*result.Row) bool {
+func allWrite(cases []*measured.Row) bool {
 	const mostReads = 90 // percent
-	return !slices.ContainsFunc(cases, func(row *result.Row) bool {
+	return !slices.ContainsFunc(cases, func(row *measured.Row) bool {
 		name, _ := completeCase(row)
 		_, text := parameter.Cut(name, "reads")
 		reads, _ := parameter.Number(text)
 		kind := row.Facts.Kind
-		return reads > mostReads || !kind.OnStore() && kind != result.KindSessions
+		return reads > mostReads || !kind.OnStore() && kind != measured.KindSessions
 	})
 }

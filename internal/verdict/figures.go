@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 )
@@ -63,7 +63,7 @@ func (d *decider) over(l, other *Line, settings ...Setting) *Figure {
 	return newFigure(d.Run, l.Variant, other.Variant, a, b, cases...)
 }
 
-func newFigure(r *result.Run, of, over string, a, b rank.Entry, cases ...rank.Case) *Figure {
+func newFigure(r *measured.Run, of, over string, a, b rank.Entry, cases ...rank.Case) *Figure {
 	f := &Figure{Summary: a.Rates.Over(b.Rates), Scope: scopeOf(r, cases...), Of: of, Over: over}
 	if f.N == 0 {
 		return nil
@@ -73,11 +73,11 @@ func newFigure(r *result.Run, of, over string, a, b rank.Entry, cases ...rank.Ca
 }
 
 // inCase returns the figure of one case.
-func inCase(r *result.Run, b rank.Case, of, over string) *Figure {
+func inCase(r *measured.Run, b rank.Case, of, over string) *Figure {
 	return newFigure(r, of, over, b.Entries[of], b.Entries[over], b)
 }
 
-func scopeOf(r *result.Run, cases ...rank.Case) (s Scope) {
+func scopeOf(r *measured.Run, cases ...rank.Case) (s Scope) {
 	for _, b := range cases {
 		s.Settings = slices.Compact(append(s.Settings, settingOf[b.Row.Facts.Kind]))
 		s.Cases, s.CPUs = append(s.Cases, b.Row), max(s.CPUs, BusyCPUs(r, b.Row.Threads))

@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )
 
@@ -14,7 +14,7 @@ import (
 // intervals of the finalists use only the final, whose length depends on no result of its own.
 
 // Finalists returns the variants for the final of r, or nil if the store does not decide between any.
-func Finalists(r *result.Run) []string {
+func Finalists(r *measured.Run) []string {
 	before := *r
 	before.Final = nil // a resumed final must not select by its own samples
 	d := read(&before, "")
@@ -65,7 +65,7 @@ func (d *decider) readFinal() {
 	if m == nil || d.OwnMix {
 		return
 	}
-	cases := measured(m.Cases(m.Ends()...))
+	cases := withSamples(m.Cases(m.Ends()...))
 	missing := func(l *Line) bool { return rank.Overall(cases, l.Variant, math.MaxInt).Rates == nil }
 	if len(cases) < len(d.cases[Store]) || slices.ContainsFunc(d.contenders(), missing) {
 		return
@@ -77,4 +77,4 @@ func (d *decider) readFinal() {
 }
 
 // FinalCases returns the cases of the final as a run of their own.
-func FinalCases(r *result.Run) *result.Run { return storeRun(r, r.Final) }
+func FinalCases(r *measured.Run) *measured.Run { return storeRun(r, r.Final) }

@@ -3,7 +3,7 @@ package verdict
 import (
 	"math"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // Garbage is what a variant leaves to the Go GC, in the mean of some cases.
@@ -42,7 +42,7 @@ func (d *decider) compareGarbage() {
 	}
 }
 
-func pauseShare(row *result.Row) float64 {
+func pauseShare(row *measured.Row) float64 {
 	seconds := 0.0
 	for _, s := range row.Slices {
 		seconds += s.Seconds

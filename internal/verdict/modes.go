@@ -4,14 +4,14 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )
 
 // A Mode is the throughput of the only variant of a run in one of several modes.
 type Mode struct {
-	Row  *result.Row // any of its cases
+	Row  *measured.Row // any of its cases
 	Rate stats.Summary
 	rank.Entry
 }
@@ -19,7 +19,7 @@ type Mode struct {
 // A ModeChange is the effect of pinning, or else of a setting of the Go GC.
 type ModeChange struct {
 	*Figure
-	With, Without *result.Row // a case of each mode
+	With, Without *measured.Row // a case of each mode
 }
 
 // Clear reports whether the interval lies beyond [rank.Margin] on either side.
@@ -42,8 +42,8 @@ func (d *decider) compareModes() {
 			continue
 		}
 		part := *d.Run
-		part.Rows = slices.DeleteFunc(slices.Clone(part.Rows), func(r result.Row) bool { return r.Mode() != row.Mode() })
-		own := measured(rank.New(&part).Highest())
+		part.Rows = slices.DeleteFunc(slices.Clone(part.Rows), func(r measured.Row) bool { return r.Mode() != row.Mode() })
+		own := withSamples(rank.New(&part).Highest())
 		if cases == nil {
 			cases = own
 		}

@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 )
 
 // mostDrift is the ratio of a variant's speeds in two stages beyond which its rate depends on the stage.
@@ -61,7 +61,7 @@ func (d *decider) compareStages(l, level *Line) {
 // rateLevel returns the variant whose median rate stands as it is. That is the default baseline if possible, so that
 // the usual table has rates in the ratios of its speed-ups. Beside a final, it is a finalist.
 func (d *decider) rateLevel(settings []Setting) *Line {
-	order := slices.Concat([]*Line{first(d.Lines, usersWithXids), d.Line(result.Baseline)}, d.Lines)
+	order := slices.Concat([]*Line{first(d.Lines, usersWithXids), d.Line(measured.Baseline)}, d.Lines)
 	order = Only(order, func(l *Line) bool { return l.has(settings...) })
 	if finalist := first(order, (*Line).InFinal); finalist != nil && d.Scope.InStore() {
 		return finalist

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 )
@@ -43,7 +43,7 @@ func (d *decider) readReader() {
 	}
 }
 
-func withoutReader(row *result.Row) string {
+func withoutReader(row *measured.Row) string {
 	name, _ := completeCase(row)
 	name, _ = parameter.Cut(name, "hold")
 	name, _ = parameter.Cut(name, "scan")

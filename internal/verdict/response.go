@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 )
 
 // A Response has the response times of a variant at one rate.
 type Response struct {
-	result.Response
-	Case      *result.Row
+	measured.Response
+	Case      *measured.Row
 	Disturbed bool
 	// Quantiles has 0.5 and 0.99 in ns. It lacks one that is too noisy, and both if the variant did not keep up.
 	Quantiles map[float64]stats.Summary
@@ -24,17 +24,17 @@ const noisy = 0.5
 // decides, and otherwise the first of the verdict's cases that has intervals.
 func (d *decider) readResponses() {
 	clients := storeRun(d.Run, d.Run.Clients).Measured()
-	rows := Only(slices.Concat(clients, d.Run.Headline()), func(row *result.Row) bool {
-		return slices.ContainsFunc(row.Responses, func(r result.Response) bool { return len(r.Samples) > 0 })
+	rows := Only(slices.Concat(clients, d.Run.Headline()), func(row *measured.Row) bool {
+		return slices.ContainsFunc(row.Responses, func(r measured.Response) bool { return len(r.Samples) > 0 })
 	})
-	counts := func(row *result.Row) bool {
-		return slices.ContainsFunc(d.Scope.Cases, func(c *result.Row) bool { return c.FullName() == row.FullName() })
+	counts := func(row *measured.Row) bool {
+		return slices.ContainsFunc(d.Scope.Cases, func(c *measured.Row) bool { return c.FullName() == row.FullName() })
 	}
 	if !d.OnStage(d.Scope) {
 		rows = append(Only(rows, counts), rows...)
 	}
 	for _, l := range d.Lines {
-		own := func(row *result.Row) bool { return row.Variant == l.Variant }
+		own := func(row *measured.Row) bool { return row.Variant == l.Variant }
 		for _, row := range Only(clients, own) {
 			if list := d.responses(row); len(list) > 0 {
 				l.Client = &list[0]
@@ -57,7 +57,7 @@ func (d *decider) readResponses() {
 
 // responses leaves out the closed loop. A quantile gets the interval of its median in the samples. That interval grows
 // to include the quantile of all requests, so a few stalls make it noisy and are not hidden.
-func (d *decider) responses(row *result.Row) (list []Response) {
+func (d *decider) responses(row *measured.Row) (list []Response) {
 	for _, x := range row.Responses {
 		r := Response{x, row, d.Run.Disturbed(row, x.Slices...), map[float64]stats.Summary{}}
 		for _, q := range []float64{0.5, 0.99} {

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )
 
@@ -22,7 +22,7 @@ func (d *decider) readStoreStage() {
 		level = d.Line(rank.New(FinalCases(d.Run)).Baseline)
 	}
 	for _, workers := range m.Ends() {
-		cases := measured(m.Cases(workers))
+		cases := withSamples(m.Cases(workers))
 		for _, l := range Only(d.Lines, func(l *Line) bool { return l != base }) {
 			product := 1.0
 			for _, b := range cases {
@@ -47,7 +47,7 @@ func (d *decider) readStoreStage() {
 func (d *decider) inStore(l, other *Line, cases ...rank.Case) *Figure {
 	if staged := scopeOf(d.Run, cases...).Cases; l.InFinal() && other.InFinal() {
 		cases = Only(d.final, func(b rank.Case) bool {
-			return slices.ContainsFunc(staged, func(row *result.Row) bool {
+			return slices.ContainsFunc(staged, func(row *measured.Row) bool {
 				return row.Threads == b.Row.Threads && row.FullName() == b.Row.FullName()
 			})
 		})

@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 )
@@ -20,7 +20,7 @@ type Sweep struct {
 	About      string // what the parameter means, or ""
 	Percent    bool
 	OfVariant  bool
-	Row        *result.Row // any of its cases
+	Row        *measured.Row // any of its cases
 	Baseline   string
 	Points     []Point
 	Conflicts  float64 // the highest percentage of transactions that met a write conflict
@@ -42,23 +42,23 @@ type Point struct {
 }
 
 // storeRun returns some cases on the store as a run of their own.
-func storeRun(r *result.Run, rows []result.Row) *result.Run {
+func storeRun(r *measured.Run, rows []measured.Row) *measured.Run {
 	store := r.StoreRun()
 	store.Rows = rows
 	return store
 }
 
 // StoreCases returns every case of the store stage as a run of its own, with all transaction lengths.
-func StoreCases(r *result.Run) *result.Run {
+func StoreCases(r *measured.Run) *measured.Run {
 	return storeRun(r, slices.Concat(r.Store, r.Lengths))
 }
 
 // StoreCurve returns the store's scaling curves as a run of their own. It has no rows if r has no curve.
 // The highest point comes from the store stage and not from the final, so all points share their rounds.
-func StoreCurve(r *result.Run) *result.Run {
+func StoreCurve(r *measured.Run) *measured.Run {
 	rows := slices.Clone(r.Curve)
 	for _, row := range r.Store {
-		continues := func(c result.Row) bool { return c.Variant == row.Variant && c.FullName() == row.FullName() }
+		continues := func(c measured.Row) bool { return c.Variant == row.Variant && c.FullName() == row.FullName() }
 		if row.Threads <= r.Procs() && slices.ContainsFunc(r.Curve, continues) {
 			rows = append(rows, row)
 		}
@@ -69,7 +69,7 @@ func StoreCurve(r *result.Run) *result.Run {
 // Sweeps returns the sweeps in the headline mode of r. For each parameter they come from one stage: from the
 // store stage if it belongs to a variant, and otherwise from the workloads that r selected. If that stage has none, they
 // come from the other. Sweeps leaves out the variants that violated the contract. v is the verdict of r, or nil.
-func Sweeps(r *result.Run, v *Verdict) []Sweep {
+func Sweeps(r *measured.Run, v *Verdict) []Sweep {
 	r = r.Without(r.Failed())
 	var list []Sweep
 	for _, more := range [][]Sweep{
@@ -100,7 +100,7 @@ func Sweeps(r *result.Run, v *Verdict) []Sweep {
 
 // setRival divides all points by one variant, so that their lines can be compared. It is the fastest in the mean of
 // their cases whose design is not that of the choice. Without a choice, the fastest variant stands for that.
-func setRival(r *result.Run, choice string, points []*Point) {
+func setRival(r *measured.Run, choice string, points []*Point) {
 	var cases []rank.Case
 	for _, p := range points {
 		if !slices.ContainsFunc(cases, func(b rank.Case) bool { return b.Row == p.of.Row }) {
@@ -132,13 +132,13 @@ func (w Sweep) Values() (values []string) {
 }
 
 // sweeps returns those of the variants' parameters, or those of the workloads'.
-func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
+func sweeps(r *measured.Run, ofVariant bool) (list []Sweep) {
 	keys := namedKeys(r, ofVariant)
 	if len(keys) == 0 {
 		return nil
 	}
 	m := rank.New(r)
-	cases := measured(m.Cases(m.Ends()...))
+	cases := withSamples(m.Cases(m.Ends()...))
 	for _, b := range cases {
 		name, specs := completeCase(b.Row)
 		all := points(r, b, m.Baseline)
@@ -171,7 +171,7 @@ func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
 
 func (w Sweep) hasOneValue() bool { return len(w.Values()) < 2 }
 
-func namedKeys(r *result.Run, ofVariant bool) (keys []string) {
+func namedKeys(r *measured.Run, ofVariant bool) (keys []string) {
 	for _, row := range r.Measured() {
 		name := row.Variant
 		if !ofVariant {
@@ -184,15 +184,15 @@ func namedKeys(r *result.Run, ofVariant bool) (keys []string) {
 }
 
 // VariantSpecs returns the parameters of a variant, with the defaults that they had in r.
-func VariantSpecs(r *result.Run, variant string) []parameter.Spec {
+func VariantSpecs(r *measured.Run, variant string) []parameter.Spec {
 	specs := parameter.OfVariant(parameter.Base(variant), r.Procs())
 	return parameter.Recorded(specs, r.Designs.Of(variant).Facts.Defaults)
 }
 
 // WorkloadSpecs does the same for the workload of a row.
-func WorkloadSpecs(row *result.Row) []parameter.Spec {
+func WorkloadSpecs(row *measured.Row) []parameter.Spec {
 	load, _ := oltp.Find(row.Workload)
-	if facts := row.Facts; load != nil && facts.Kind == result.KindStore {
+	if facts := row.Facts; load != nil && facts.Kind == measured.KindStore {
 		return parameter.Recorded(load.Parameters(), facts.Defaults)
 	}
 	return nil
@@ -200,7 +200,7 @@ func WorkloadSpecs(row *result.Row) []parameter.Spec {
 
 // completeCase names a case with all parameters of its workload and its workers. So ycsb-a belongs to the
 // same sweep as ycsb-a/reads=80.
-func completeCase(row *result.Row) (name string, specs []parameter.Spec) {
+func completeCase(row *measured.Row) (name string, specs []parameter.Spec) {
 	specs = WorkloadSpecs(row)
 	name, _ = parameter.Cut(parameter.Complete(row.FullName(), specs), "workers")
 	if specs == nil {
@@ -210,7 +210,7 @@ func completeCase(row *result.Row) (name string, specs []parameter.Spec) {
 }
 
 // add ignores a second point in the same place, as that of ycsb-a/ops=4 after ycsb-a.
-func (w *Sweep) add(p Point, row *result.Row, specs []parameter.Spec) {
+func (w *Sweep) add(p Point, row *measured.Row, specs []parameter.Spec) {
 	if !slices.ContainsFunc(w.Points, func(have Point) bool { return have.Line == p.Line && have.Value == p.Value }) {
 		w.Points = append(w.Points, p)
 	}
@@ -221,7 +221,7 @@ func (w *Sweep) add(p Point, row *result.Row, specs []parameter.Spec) {
 	}
 }
 
-func points(r *result.Run, b rank.Case, baseline string) (list []Point) {
+func points(r *measured.Run, b rank.Case, baseline string) (list []Point) {
 	for _, variant := range r.Variants() {
 		if b.Entries[variant].Row != nil {
 			list = append(list, Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), of: b,

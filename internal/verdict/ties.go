@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"math"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )
 
@@ -29,7 +29,7 @@ func (d *decider) judgeTies() {
 }
 
 // shortfall returns the highest [furtherSamples] of the ties in a ranking.
-func (d *decider) shortfall(ch result.Choice) (factor float64) {
+func (d *decider) shortfall(ch measured.Choice) (factor float64) {
 	tied := Only(d.lines(ch.Tied), func(l *Line) bool { return !l.Folded })
 	if len(tied) < 2 { // the others are variants of that design
 		return 0

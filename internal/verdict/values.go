@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )
 
@@ -28,7 +28,7 @@ func (d *decider) decideValues() {
 	labels, rows := byValue(all, keys)
 	for _, label := range labels {
 		part := *d.Run
-		part.Stages = result.Stages{Checks: part.Checks, Endurance: part.Endurance, Choices: part.Choices,
+		part.Stages = measured.Stages{Checks: part.Checks, Endurance: part.Endurance, Choices: part.Choices,
 			Busy: part.Busy, Unpinned: part.Unpinned && d.Swept, Facts: facts}
 		if part.Rows, part.Store = nil, rows[label]; d.Swept {
 			part.Rows, part.Store = rows[label], nil
@@ -49,9 +49,9 @@ func (v *Verdict) At(value *Verdict, l *Line) *Figure {
 
 // byValue groups the rows of the store by their values of the keys, under labels such as "work=20us". If the values
 // do not all have the same workloads, each workload is a group under its own name.
-func byValue(all []result.Row, keys []string) (labels []string, rows map[string][]result.Row) {
+func byValue(all []measured.Row, keys []string) (labels []string, rows map[string][]measured.Row) {
 	var workloads []string
-	rows, named := map[string][]result.Row{}, map[string][]result.Row{}
+	rows, named := map[string][]measured.Row{}, map[string][]measured.Row{}
 	rests := map[string]map[string]bool{}
 	for _, row := range all {
 		rest, specs := completeCase(&row)

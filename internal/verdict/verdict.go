@@ -6,24 +6,24 @@ import (
 	"slices"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )
 
 // A Verdict is everything that an output may claim about a run. A line or a figure that the run lacks is nil.
 type Verdict struct {
-	Run       *result.Run // without the samples of the variants that violated the contract
-	Baseline  string      // "" if no variant has samples
-	Lines     []*Line     // in the order of the run
-	Standings []*Line     // those of the short table, the fastest first
+	Run       *measured.Run // without the samples of the variants that violated the contract
+	Baseline  string        // "" if no variant has samples
+	Lines     []*Line       // in the order of the run
+	Standings []*Line       // those of the short table, the fastest first
 
 	Scope   Scope             // of each Line.Speedup; it is that of the choice if the baseline has run it
 	Columns map[Setting]Scope // of each Line.Columns
-	Named   []*result.Row     // the cases that the user has named
+	Named   []*measured.Row   // the cases that the user has named
 	OwnMix  bool              // those in the store replace its default workloads
 	Rates   []Response        // that of any variant at each rate that the user has asked for, ascending
-	Reader  *result.Row       // the case with the longest reader
+	Reader  *measured.Row     // the case with the longest reader
 
 	RatesFromFinal bool    // each Line.Rate is at the machine's speed during the final
 	Drift          float64 // the highest ratio of a finalist's speeds in the store's two stages, or 0 if that is small
@@ -33,10 +33,10 @@ type Verdict struct {
 	CannotTell        bool    // that holds for Gain, or all variants are tied
 	FeaturedImprecise bool    // it holds for the tied variants of Featured
 
-	Choice     result.Choice   // the recommendation; the baseline has no part in it
-	Timestamps bool            // Choice is only among the engines with commit timestamps, since the user has one
-	Featured   result.Choice   // among the variants with all features; it is empty unless it adds to Choice
-	Choices    []result.Choice // every ranking, for [result.Stages.Choices]
+	Choice     measured.Choice   // the recommendation; the baseline has no part in it
+	Timestamps bool              // Choice is only among the engines with commit timestamps, since the user has one
+	Featured   measured.Choice   // among the variants with all features; it is empty unless it adds to Choice
+	Choices    []measured.Choice // every ranking, for [measured.Stages.Choices]
 
 	Leader     *Line // the first of Choice
 	Challenger *Line // the best variant other than the baseline
@@ -73,8 +73,8 @@ type Line struct {
 	evidence.DesignFacts
 	Users     bool // the design is not built in
 	Failed    bool // it violated the contract, and has no figures
-	Check     *result.Check
-	Endurance *result.Endurance
+	Check     *measured.Check
+	Endurance *measured.Endurance
 
 	Speedup   *Figure // over the baseline
 	Rate      float64 // in the scope of Speedup
@@ -82,7 +82,7 @@ type Line struct {
 	Columns   map[Setting]*Figure
 	Client    *Response            // on the store, at the lowest rate
 	Responses map[float64]Response // by the rates that the user has asked for
-	Held      *result.Row          // its case of Verdict.Reader
+	Held      *measured.Row        // its case of Verdict.Reader
 	Slowed    *Figure              // its throughput there over that without the reader
 
 	Wins, Tied bool // it is recommended or leads; it has not lost to the fastest
@@ -106,8 +106,8 @@ type Figure struct {
 // A Scope says what was measured.
 type Scope struct {
 	Settings []Setting
-	Cases    []*result.Row // a row of each case, which has its workload, workers and mode
-	CPUs     int           // that the cases could keep busy
+	Cases    []*measured.Row // a row of each case, which has its workload, workers and mode
+	CPUs     int             // that the cases could keep busy
 }
 
 // InStore reports whether the scope has only the store.
@@ -116,7 +116,7 @@ func (s Scope) InStore() bool { return slices.Equal(s.Settings, []Setting{Store}
 // OnStage reports whether the scope is that of the store's default workloads.
 func (v *Verdict) OnStage(s Scope) bool { return s.InStore() && !v.OwnMix }
 
-// A Setting is a column of speed-ups, by its name in [result.Choice].
+// A Setting is a column of speed-ups, by its name in [measured.Choice].
 type Setting = string
 
 const (
@@ -129,7 +129,7 @@ const (
 // Settings has them all, in the order of the table.
 var Settings = []Setting{Alone, Trace, Sessions, Store}
 
-// The values of [result.Choice.Outcome]. A run stores only the first three.
+// The values of [measured.Choice.Outcome]. A run stores only the first three.
 const (
 	Decided, AllTie, FewSamples    = "decided", "all-tie", "few-samples"
 	Incomplete, NothingShared      = "incomplete", "nothing-shared"
@@ -192,7 +192,7 @@ func Names(lines []*Line) (names []string) {
 }
 
 // Only returns the elements that keep selects.
-func Only[T *Line | *result.Row | rank.Case | string](list []T, keep func(T) bool) []T {
+func Only[T *Line | *measured.Row | rank.Case | string](list []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(list), func(x T) bool { return !keep(x) })
 }
 

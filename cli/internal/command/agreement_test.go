@@ -21,6 +21,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
@@ -56,7 +57,7 @@ func TestAllOutputsNameOneChoice(t *testing.T) {
 			t.Fatal(err)
 		}
 		terminal, inCSV := scorecard.Text(verdict.Decide(r), false, 1000),
-			chosenInCSV(t, string(sheet.CSV([]*result.Run{r})))
+			chosenInCSV(t, string(sheet.CSV([]*measured.Run{r})))
 		for _, paragraph := range page.Answer {
 			contains(t, terminal, paragraph.Plain()+"\n")
 		}
@@ -69,7 +70,7 @@ func TestAllOutputsNameOneChoice(t *testing.T) {
 			if ch.Outcome != verdict.Decided {
 				continue
 			}
-			stored := slices.ContainsFunc(r.Choices, func(s result.Choice) bool {
+			stored := slices.ContainsFunc(r.Choices, func(s measured.Choice) bool {
 				return s.At == ch.At && slices.Equal(s.Chosen, ch.Chosen)
 			})
 			opening := "Choose "
@@ -87,7 +88,7 @@ func TestAllOutputsNameOneChoice(t *testing.T) {
 }
 
 // saveCheck writes the result of a check of epoch into dir, on the machine of the run.
-func saveCheck(t *testing.T, dir string, r *result.Run, after time.Duration, violation string) string {
+func saveCheck(t *testing.T, dir string, r *measured.Run, after time.Duration, violation string) string {
 	t.Helper()
 	files := sample.Evidence()
 	f := files[slices.IndexFunc(files, func(f *evidence.File) bool { return f.Kind == evidence.KindCheck })]

@@ -22,6 +22,7 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
@@ -128,7 +129,7 @@ func TestOutputFails(t *testing.T) {
 
 func TestRunJSON(t *testing.T) {
 	code, out, log := command(t, brief(t.TempDir(), "-workload", "autocommit", "-variant", variants.All[0].Name, "-json")...)
-	var r result.Run
+	var r measured.Run
 	if err := json.Unmarshal([]byte(out), &r); code != exit.OK || err != nil {
 		t.Fatalf("exit code %d, %v; log %s", code, err, log)
 	}

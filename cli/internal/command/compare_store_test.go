@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"xidlab/harness/compare"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
 )
@@ -18,8 +18,8 @@ import (
 // epoch is faster than rwmutex everywhere, except perhaps in the final.
 func withFinal(t *testing.T, speedInFinal float64, rounds int) string {
 	t.Helper()
-	return storedThree(t, func(r *result.Run) {
-		r.Rows = append(r.Rows, scorecardtest.Row(result.Reference, result.FetchAdd, 2, 9, 1))
+	return storedThree(t, func(r *measured.Run) {
+		r.Rows = append(r.Rows, scorecardtest.Row(measured.Reference, measured.FetchAdd, 2, 9, 1))
 		for _, row := range r.Store {
 			if speed := map[string]float64{"rwmutex": 1, "epoch": speedInFinal}[row.Variant]; speed > 0 {
 				r.Final = append(r.Final, scorecardtest.Row(row.Variant, row.Workload, row.Threads, rounds, speed,
@@ -28,7 +28,7 @@ func withFinal(t *testing.T, speedInFinal float64, rounds int) string {
 		}
 		for _, row := range slices.Concat(r.Store, r.Final) {
 			for i := range row.Slices {
-				row.Slices[i].Contamination = result.Contamination{CoRun: 0.8, RunDelay: time.Millisecond}
+				row.Slices[i].Contamination = measured.Contamination{CoRun: 0.8, RunDelay: time.Millisecond}
 			}
 		}
 	})

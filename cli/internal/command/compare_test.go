@@ -12,6 +12,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 )
 
@@ -19,18 +20,18 @@ import (
 // slices of so many nanoseconds.
 func recorded(t *testing.T, governor string, slices int, oldNs, newNs float64) string {
 	t.Helper()
-	of := func(variant string, ns float64) result.Row {
-		r := result.Row{Workload: "txn", Variant: variant, Threads: 1, Pinned: true, GC: "off"}
+	of := func(variant string, ns float64) measured.Row {
+		r := measured.Row{Workload: "txn", Variant: variant, Threads: 1, Pinned: true, GC: "off"}
 		for i := range slices {
-			r.Slices = append(r.Slices, result.Slice{Seconds: ns * (1 + float64(i%3)/1e4), Ops: 1e9, WorkerOps: []int64{1e9}, Contamination: result.Contamination{CoRun: 1}})
+			r.Slices = append(r.Slices, measured.Slice{Seconds: ns * (1 + float64(i%3)/1e4), Ops: 1e9, WorkerOps: []int64{1e9}, Contamination: measured.Contamination{CoRun: 1}})
 		}
 		return r
 	}
-	reference := of(result.Reference, 5)
-	reference.Workload = result.FetchAdd
-	rec, err := result.Create(t.TempDir(), result.Run{
+	reference := of(measured.Reference, 5)
+	reference.Workload = measured.FetchAdd
+	rec, err := result.Create(t.TempDir(), measured.Run{
 		Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Env: evidence.Env{Governor: governor},
-		Rows: []result.Row{reference, of(result.Baseline, oldNs), of("old", oldNs), of("new", newNs)},
+		Rows: []measured.Row{reference, of(measured.Baseline, oldNs), of("old", oldNs), of("new", newNs)},
 	})
 	if err == nil {
 		err = rec.Finish(time.Date(2026, 1, 2, 3, 5, 5, 0, time.UTC))

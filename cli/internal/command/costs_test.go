@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"xidlab/harness/costs"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testsize"
 )
 
@@ -35,13 +35,13 @@ func TestCosts(t *testing.T) {
 		t.Errorf("plots: %q, %v", pictures, err)
 	}
 	r := loadRun(t, resultFile(t, dir))
-	for _, name := range []string{result.InterfaceCall, result.LoadCompare} {
-		if !slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Workload == name }) {
+	for _, name := range []string{measured.InterfaceCall, measured.LoadCompare} {
+		if !slices.ContainsFunc(r.Rows, func(row measured.Row) bool { return row.Workload == name }) {
 			t.Errorf("no reference row %s", name)
 		}
 	}
 	for _, row := range r.Rows {
-		if row.Variant != result.Reference && (!costs.Wanted(row.Variant, row.Workload+param(row), row.Threads) || row.Sampled != nil) {
+		if row.Variant != measured.Reference && (!costs.Wanted(row.Variant, row.Workload+param(row), row.Threads) || row.Sampled != nil) {
 			t.Errorf("%s is of no line, or has latencies", row.Name())
 		}
 	}
@@ -50,7 +50,7 @@ func TestCosts(t *testing.T) {
 	}
 }
 
-func param(row result.Row) string {
+func param(row measured.Row) string {
 	if len(row.Params) == 0 {
 		return ""
 	}
@@ -60,7 +60,7 @@ func param(row result.Row) string {
 func TestCostsOfAVariantWithoutAims(t *testing.T) {
 	code, out, log := command(t, briefCosts(t.TempDir(), "-variant", "rwmutex", "-json")...)
 	var r struct {
-		result.Run
+		measured.Run
 		Costs []costs.Line
 	}
 	if err := json.Unmarshal([]byte(out), &r); code != exit.OK || err != nil {

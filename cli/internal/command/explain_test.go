@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // TestExplain: the counters are in the output after the tables, and in the files;
@@ -29,7 +29,7 @@ func TestExplain(t *testing.T) {
 			out, _ := succeed(t, append(c.flags, "-o", dir, "-variant", "rwmutex,epoch")...)
 			r := loadRun(t, resultFile(t, dir))
 			for _, row := range r.Rows {
-				found := slices.ContainsFunc(row.Counters, func(k result.Counter) bool { return k.Name == "blocks" && k.Value > 0 && k.Meaning != "" })
+				found := slices.ContainsFunc(row.Counters, func(k measured.Counter) bool { return k.Name == "blocks" && k.Value > 0 && k.Meaning != "" })
 				if want := c.want && row.Workload == "txn-snapshot" && row.Variant == "epoch"; want && !found || !c.want && len(row.Counters) > 0 {
 					t.Errorf("%s: counters %+v", row.Name(), row.Counters)
 				}

@@ -10,6 +10,7 @@ import (
 	"xidlab/cli/internal/sheet"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
@@ -19,7 +20,7 @@ import (
 // plotted has the text of each point, by its plot, its place and its line.
 type plotted map[[3]string]string
 
-func pointsOf(r *result.Run) plotted {
+func pointsOf(r *measured.Run) plotted {
 	points := plotted{}
 	for _, c := range plot.Charts(r) {
 		head, rows := c.Table()
@@ -45,9 +46,9 @@ func tableOf(t *testing.T, text string) [][]string {
 }
 
 // figuresInCSV returns the named columns of each row.
-func figuresInCSV(t *testing.T, r *result.Run, columns ...string) (list []string) {
+func figuresInCSV(t *testing.T, r *measured.Run, columns ...string) (list []string) {
 	t.Helper()
-	rows := tableOf(t, string(sheet.CSV([]*result.Run{r})))
+	rows := tableOf(t, string(sheet.CSV([]*measured.Run{r})))
 	if len(rows) == 0 && len(verdict.Variants(verdict.Selected(r))) == 0 { // without any case, there is no header either
 		return nil
 	}

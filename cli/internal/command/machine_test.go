@@ -20,6 +20,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -45,14 +46,14 @@ func limitedServer(seen map[string]bool) *invocation {
 		see("isolation")
 		return new(survey.Report), nil
 	}
-	inv.Endure = func(_ context.Context, cfg endure.Config) (result.Endurance, error) {
+	inv.Endure = func(_ context.Context, cfg endure.Config) (measured.Endurance, error) {
 		see(fmt.Sprint("endure/", cfg.StallLimit, "/", cfg.CPUTime != nil))
-		return result.Endurance{Variant: cfg.Name, Goroutines: 1, Planned: 1, Short: true, Limited: true}, nil
+		return measured.Endurance{Variant: cfg.Name, Goroutines: 1, Planned: 1, Short: true, Limited: true}, nil
 	}
 	inv.Measure = func(_ context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
 		see("measure")
-		samples := []result.Slice{{Ops: 1, Seconds: 1, WorkerOps: []int64{1}}}
-		return nil, rec.Put(result.Row{Workload: "txn", Variant: "epoch", Threads: 1, GC: "off", Slices: samples})
+		samples := []measured.Slice{{Ops: 1, Seconds: 1, WorkerOps: []int64{1}}}
+		return nil, rec.Put(measured.Row{Workload: "txn", Variant: "epoch", Threads: 1, GC: "off", Slices: samples})
 	}
 	return inv
 }

@@ -15,6 +15,7 @@ import (
 	"xidlab/cli/internal/command/explorecmd"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testsize"
 )
 
@@ -107,7 +108,7 @@ func refuses(t *testing.T, code int, want string, args ...string) {
 	}
 }
 
-func loadRun(t *testing.T, file string) *result.Run {
+func loadRun(t *testing.T, file string) *measured.Run {
 	t.Helper()
 	r, err := result.Load(file)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 )
 
@@ -111,15 +112,15 @@ func TestPredictedFailure(t *testing.T) {
 
 func TestValidate(t *testing.T) {
 	t.Chdir(t.TempDir())
-	r := &result.Run{Schema: result.Schema, Env: evidence.Env{Allowed: "0-1", Online: "0-1"}}
+	r := &measured.Run{Schema: measured.Schema, Env: evidence.Env{Allowed: "0-1", Online: "0-1"}}
 	add := func(variant, workload string, threads int, rate float64) {
-		slice := result.Slice{Ops: int64(rate), Seconds: 1, WorkerOps: make([]int64, threads), Contamination: result.Contamination{CoRun: 1}}
+		slice := measured.Slice{Ops: int64(rate), Seconds: 1, WorkerOps: make([]int64, threads), Contamination: measured.Contamination{CoRun: 1}}
 		slice.WorkerOps[0] = slice.Ops
-		r.Rows = append(r.Rows, result.Row{Variant: variant, Workload: workload, Threads: threads, Slices: []result.Slice{slice}})
+		r.Rows = append(r.Rows, measured.Row{Variant: variant, Workload: workload, Threads: threads, Slices: []measured.Slice{slice}})
 	}
-	add(result.Reference, result.FetchAddPadded, 1, 4e8)
-	add(result.Reference, result.FetchAdd, 2, 2e8)
-	add(result.Reference, result.PingPong, 2, 5e7)
+	add(measured.Reference, measured.FetchAddPadded, 1, 4e8)
+	add(measured.Reference, measured.FetchAdd, 2, 2e8)
+	add(measured.Reference, measured.PingPong, 2, 5e7)
 	far := r.Rows[2].Slices[0]
 	far.Seconds = 5
 	r.Rows[2].Slices = append(r.Rows[2].Slices, far)

@@ -12,6 +12,7 @@ import (
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 )
@@ -107,7 +108,7 @@ func TestWorkInEachCommand(t *testing.T) {
 	}
 	var cases []string
 	for _, row := range loadRun(t, resultFile(t, dir)).Measured() {
-		if _, has := row.Metric("cpu-ns/op"); has != (reported && row.Facts.Kind == result.KindStore) {
+		if _, has := row.Metric("cpu-ns/op"); has != (reported && row.Facts.Kind == measured.KindStore) {
 			t.Errorf("%s has the metrics %v", row.Name(), row.Metrics)
 		}
 		cases = append(cases, fmt.Sprint(row.Variant, " ", row.FullName(), " ", row.Facts.Kind))

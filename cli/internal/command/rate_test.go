@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 )
 
 func TestRunRate(t *testing.T) {
@@ -20,7 +20,7 @@ func TestRunRate(t *testing.T) {
 	}
 	r := loadRun(t, resultFile(t, dir))
 	for _, row := range r.Rows {
-		if want := 3; row.Variant != result.Reference && len(row.Responses) != want {
+		if want := 3; row.Variant != measured.Reference && len(row.Responses) != want {
 			t.Errorf("%s: %d response times, want %d", row.Name(), len(row.Responses), want)
 		}
 		for _, response := range row.Responses {

@@ -7,15 +7,17 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
+	"xidlab/harness/costs"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
 
 // runFile writes a run into the folder of its machine.
-func runFile(t *testing.T, dir string, run *result.Run) string {
+func runFile(t *testing.T, dir string, run *measured.Run) string {
 	t.Helper()
 	rec, err := result.Create(dir, *run)
 	if err == nil {
@@ -50,7 +52,7 @@ func TestReport(t *testing.T) {
 	}
 	runFile(t, base.ResultsDir, older)
 	file := runFile(t, base.ResultsDir, run)
-	costs := runFile(t, base.ResultsDir, sample.Costs())
+	costsFile := runFile(t, base.ResultsDir, sample.Costs(costs.Workloads()))
 	foreign := runFile(t, t.TempDir(), elsewhere)
 	evidence, err := result.SaveEvidence(sample.Evidence()[0], base.ResultsDir)
 	if err != nil {
@@ -65,10 +67,10 @@ func TestReport(t *testing.T) {
 		files []string
 		not   string // that the page does not speak of
 	}{
-		{"the newest of each kind", nil, exit.OK, "Choose epoch:", "", []string{file, costs, evidence}, "20260101T030405Z"},
-		{"a folder", []string{filepath.Dir(file)}, exit.OK, "Choose epoch:", "", []string{file, costs, evidence}, "20260101T030405Z"},
-		{"files in any mix", []string{evidence, file, strings.TrimSuffix(file, ".json") + ".bench"}, exit.OK, "Choose epoch:", "", []string{file, evidence}, filepath.Base(costs)},
-		{"only costs", []string{costs}, exit.OK, "No recommendation", "", []string{costs}, ""},
+		{"the newest of each kind", nil, exit.OK, "Choose epoch:", "", []string{file, costsFile, evidence}, "20260101T030405Z"},
+		{"a folder", []string{filepath.Dir(file)}, exit.OK, "Choose epoch:", "", []string{file, costsFile, evidence}, "20260101T030405Z"},
+		{"files in any mix", []string{evidence, file, strings.TrimSuffix(file, ".json") + ".bench"}, exit.OK, "Choose epoch:", "", []string{file, evidence}, filepath.Base(costsFile)},
+		{"only costsFile", []string{costs}, exit.OK, "No recommendation", "", []string{costs}, ""},
 		{"two machines", []string{file, foreign}, exit.Usage, "", "from different machines (kernel: 6.1.0, another): make a report for each", nil, ""},
 		{"a future file", []string{file, future}, exit.Usage, "", "has schema 99", nil, ""},
 		{"no file", []string{"none.json"}, exit.Usage, "", "none.json", nil, ""},

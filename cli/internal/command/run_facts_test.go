@@ -7,8 +7,8 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/internal/build"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
@@ -52,18 +52,18 @@ func TestOwnMixDecides(t *testing.T) {
 	out, _ := succeed(t, brief(dir, strings.Fields(
 		"-slices 1 -workload ycsb-a/rows=1000/reads=99 -store -rows 1000 -variant rwmutex,epoch -rate 2k")...)...)
 	contains(t, strings.Join(strings.Fields(out), " "), "on ycsb-a/rows=1000/reads=99 at 1 thread")
-	if facts := loadRun(t, resultFile(t, dir)).Store[0].Facts; facts.Kind != result.KindStore {
+	if facts := loadRun(t, resultFile(t, dir)).Store[0].Facts; facts.Kind != measured.KindStore {
 		t.Errorf("the store stage has the facts %+v", facts)
 	}
 }
 
 func TestResumeByAnotherBuild(t *testing.T) {
 	for name, c := range map[string]struct {
-		edit   func(*result.Run)
+		edit   func(*measured.Run)
 		builds int
 	}{
-		"the same build": {func(*result.Run) {}, 1},
-		"another build":  {func(r *result.Run) { r.Facts.Builds[0] += "0" }, 2},
+		"the same build": {func(*measured.Run) {}, 1},
+		"another build":  {func(r *measured.Run) { r.Facts.Builds[0] += "0" }, 2},
 	} {
 		dir := t.TempDir()
 		interrupted(t, brief(dir, "-slices", "4", "-workload", "tpc-b/rows=1000", "-variant", "rwmutex,epoch")...)

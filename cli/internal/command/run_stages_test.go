@@ -15,6 +15,7 @@ import (
 	"xidlab/harness/check"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
@@ -50,7 +51,7 @@ func TestResumeKeepsFinishedStages(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	whole := inv.Endure
-	inv.Endure = func(ctx context.Context, cfg endure.Config) (result.Endurance, error) {
+	inv.Endure = func(ctx context.Context, cfg endure.Config) (measured.Endurance, error) {
 		e, err := whole(ctx, cfg)
 		if e.Grows, e.BytesPerTxn = cfg.Name == "epoch", 16; e.Grows {
 			cancel()
@@ -81,7 +82,7 @@ func TestCheckExcludesAVariant(t *testing.T) {
 	dir, inv := t.TempDir(), withShortCheck(testInvocation(nil, nil))
 	inv.Variants = []variants.Variant{variants.All[0], {Name: "wrong", New: func() core.Manager { return commitsRollbacks{rwmutex.New()} }}}
 	code, out, log := inv.capture(t.Context(), staged(dir, "-json")...)
-	var r result.Run
+	var r measured.Run
 	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Failed || len(r.Measured()) != 2 || len(r.Endurance) != 1 {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, log)
 	}

@@ -14,6 +14,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/verdict"
@@ -68,7 +69,7 @@ func TestScaleCheckInVerdicts(t *testing.T) {
 		dir := fmt.Sprint(blocked)
 		inv.Check = finds(e, check.Outcome{Violation: "wrong", Blocked: blocked})
 		inv.says(t, run+"txn -variant rwmutex -o "+dir, exit.Failed, "violation by rwmutex: wrong")
-		r, want := loadRun(t, resultFile(t, dir)), result.Check{Variant: "rwmutex", Operations: 1, Workers: 256,
+		r, want := loadRun(t, resultFile(t, dir)), measured.Check{Variant: "rwmutex", Operations: 1, Workers: 256,
 			Readers: 7, ReaderAge: 3, Ages: e.Ages, Violation: "wrong", Blocked: blocked}
 		if r.Checks[0] != want || (len(r.Measured()) == 0) != blocked {
 			t.Errorf("%+v, and %d cases", r.Checks, len(r.Measured()))

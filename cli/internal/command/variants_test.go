@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
@@ -19,7 +19,7 @@ func TestBadVariantList(t *testing.T) {
 		`"a" has no New`:             {{Name: "a"}},
 		`name "": want a letter`:     {{New: open}},
 		`name "a,b": want a letter`:  {{Name: "a,b", New: open}},
-		"is reserved":                {{Name: result.Reference, New: open}},
+		"is reserved":                {{Name: measured.Reference, New: open}},
 		`"epoch" is not in xidlab's`: {{Name: "epoch", New: open}},
 	} {
 		var out strings.Builder

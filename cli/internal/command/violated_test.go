@@ -10,12 +10,13 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
 )
 
 // storedThree stores a run of rwmutex, sharded and epoch after a change, and returns its JSON file.
-func storedThree(t *testing.T, change func(*result.Run)) string {
+func storedThree(t *testing.T, change func(*measured.Run)) string {
 	t.Helper()
 	r := scorecardtest.Run(scorecardtest.Three()...)
 	change(r)
@@ -38,14 +39,14 @@ func csvOf(t *testing.T, args ...string) string {
 
 // Whichever stage finds that the baseline violates the contract, no output has its figures or divides by them.
 func TestFiguresOfAViolatorCountNowhere(t *testing.T) {
-	sound := storedThree(t, func(*result.Run) {})
-	for name, change := range map[string]func(*result.Run){
-		"check":     func(r *result.Run) { r.Checks[0].Violation = "wrong" },
-		"endurance": func(r *result.Run) { r.Endurance[0].Violation = "wrong" },
-		"workload": func(r *result.Run) {
+	sound := storedThree(t, func(*measured.Run) {})
+	for name, change := range map[string]func(*measured.Run){
+		"check":     func(r *measured.Run) { r.Checks[0].Violation = "wrong" },
+		"endurance": func(r *measured.Run) { r.Endurance[0].Violation = "wrong" },
+		"workload": func(r *measured.Run) {
 			r.Failures = []evidence.Failure{{Variant: "rwmutex", Workload: "scan", Error: "wrong"}}
 		},
-		"elsewhere": func(r *result.Run) { r.Facts = result.RunFacts{Excluded: []string{"rwmutex"}} },
+		"elsewhere": func(r *measured.Run) { r.Facts = measured.RunFacts{Excluded: []string{"rwmutex"}} },
 	} {
 		t.Run(name, func(t *testing.T) {
 			file := storedThree(t, change)
@@ -81,7 +82,7 @@ func TestFiguresOfAViolatorCountNowhere(t *testing.T) {
 }
 
 func TestFilterOnlyLeavesOutRowsOfTheTable(t *testing.T) {
-	file := storedThree(t, func(*result.Run) {})
+	file := storedThree(t, func(*measured.Run) {})
 	whole, part := csvOf(t, file), csvOf(t, file, "-variant", "sharded", "-variant=epoch")
 	contains(t, part, "verdict,,sharded,", "verdict,,epoch,")
 	for line := range strings.Lines(part) {
@@ -92,8 +93,8 @@ func TestFilterOnlyLeavesOutRowsOfTheTable(t *testing.T) {
 }
 
 func TestAViolatorIsNoDivisorOfTheTables(t *testing.T) {
-	file := storedThree(t, func(r *result.Run) {
-		r.Facts, r.Checks[1].Violation = result.RunFacts{Baseline: "sharded"}, "wrong"
+	file := storedThree(t, func(r *measured.Run) {
+		r.Facts, r.Checks[1].Violation = measured.RunFacts{Baseline: "sharded"}, "wrong"
 	})
 	out, _ := succeed(t, "plot", file, "-o", t.TempDir())
 	contains(t, out, "÷rwmutex")

@@ -19,9 +19,9 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/result"
 	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -74,14 +74,14 @@ type run struct {
 
 // Run sets GOGC to its default for the whole process until it returns. Its only error is that
 // of ctx. The goroutines of a manager that blocks cannot be ended, and stay behind.
-func Run(ctx context.Context, cfg Config) (result.Endurance, error) {
+func Run(ctx context.Context, cfg Config) (measured.Endurance, error) {
 	r := &run{Config: cfg, workers: make([]worker, cfg.Goroutines)}
 	reserveGoroutines(cfg.Goroutines)
 	r.baseHeap = cfg.Heap(true)
 	defer debug.SetGCPercent(debug.SetGCPercent(100))
 	defer context.AfterFunc(ctx, func() { r.stop.Store(true) })()
 
-	done := make(chan result.Endurance, 1)
+	done := make(chan measured.Endurance, 1)
 	go func() {
 		e := r.describe()
 		r.guarded(func() { r.measure(&e) })
@@ -108,13 +108,13 @@ func reserveGoroutines(n int) {
 	ended.Wait()
 }
 
-func (r *run) describe() result.Endurance {
-	return result.Endurance{Variant: r.Name, Goroutines: r.Goroutines, Planned: r.Length.Seconds(), Intervals: []result.Interval{}}
+func (r *run) describe() measured.Endurance {
+	return measured.Endurance{Variant: r.Name, Goroutines: r.Goroutines, Planned: r.Length.Seconds(), Intervals: []measured.Interval{}}
 }
 
 // await returns the result, or gives up if the manager blocks. It counts ticks instead of reading
 // a clock, so the time for which a machine is suspended does not count.
-func (r *run) await(ctx context.Context, done <-chan result.Endurance) (none result.Endurance) {
+func (r *run) await(ctx context.Context, done <-chan measured.Endurance) (none measured.Endurance) {
 	period := min(r.Patience, 250*time.Millisecond)
 	tick := time.NewTicker(period)
 	defer tick.Stop()
@@ -136,7 +136,7 @@ func (r *run) await(ctx context.Context, done <-chan result.Endurance) (none res
 	return none
 }
 
-func (r *run) measure(e *result.Endurance) {
+func (r *run) measure(e *measured.Endurance) {
 	r.m = r.New()
 	defer lifecycle.Close(r.m)
 	if only, ok := core.AsSessionsOnly(r.m); ok {

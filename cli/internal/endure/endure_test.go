@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/variants/rwmutex"
 )
 
@@ -63,7 +63,7 @@ func (m *model) config() Config {
 	}
 }
 
-func mustRun(t *testing.T, cfg Config) result.Endurance {
+func mustRun(t *testing.T, cfg Config) measured.Endurance {
 	t.Helper()
 	e, err := Run(t.Context(), cfg)
 	if err != nil {
@@ -200,7 +200,7 @@ func TestNoiseGrowsWithTheGoroutines(t *testing.T) {
 		grows      bool
 	}{{64, 2 << 20, true}, {2048, 2 << 20, true}, {8192, 2 << 20, false}, {8192, 5 << 20, true}} {
 		r := &run{Config: Config{Length: 5 * time.Second, Goroutines: c.goroutines, Cap: DefaultCap(c.goroutines), StallLimit: time.Second}}
-		e := result.Endurance{Transactions: 1 << 20, RestingHeap: c.kept}
+		e := measured.Endurance{Transactions: 1 << 20, RestingHeap: c.kept}
 		if r.judge(&e, c.kept, 0); e.Grows != c.grows || e.Short {
 			t.Errorf("%d goroutines, %d MiB kept: grows %v, undecided %v", c.goroutines, c.kept>>20, e.Grows, e.Short)
 		}

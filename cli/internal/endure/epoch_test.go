@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/result"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/mutationtest"
 	"xidlab/variants"
@@ -80,7 +80,7 @@ func testSteady(t *testing.T, family string) {
 					Patience: time.Minute, Clock: pin.NewClock(), Heap: lifecycle.LiveHeap, Progress: func(float64) {},
 					CPUTime: ReadCPUTime,
 				}
-				var e result.Endurance
+				var e measured.Endurance
 				switch mix {
 				case "sessions":
 					e = mustRun(t, cfg)
@@ -126,7 +126,7 @@ func TestPipelineIsSteady(t *testing.T) {
 
 // rises finds an upward trend of the heap far below the cap. A level heap swings widely, so the whole last
 // quarter must exceed the first two thirds, with a margin. A steady leak exceeds them by a fifth.
-func rises(intervals []result.Interval) bool {
+func rises(intervals []measured.Interval) bool {
 	var heap []int64
 	for _, i := range intervals {
 		heap = append(heap, i.Heap)
@@ -142,9 +142,9 @@ func TestHeapTrend(t *testing.T) {
 		"a steady leak": {10, 20, 30, 40, 50, 60, 70, 80, 90, 100},
 		"a late leak":   {20, 50, 30, 20, 50, 30, 40, 70, 100, 130},
 	} {
-		var intervals []result.Interval
+		var intervals []measured.Interval
 		for _, n := range mebibytes {
-			intervals = append(intervals, result.Interval{Heap: n << 20})
+			intervals = append(intervals, measured.Interval{Heap: n << 20})
 		}
 		if got := rises(intervals); got != strings.HasSuffix(name, "leak") {
 			t.Errorf("%s: rises is %v", name, got)

@@ -6,7 +6,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 const (
@@ -35,7 +35,7 @@ func StallLimit(goroutines, cpus int) time.Duration {
 
 // summarize fills in the latencies and the time series. An interval without a reading joins the
 // next one.
-func (r *run) summarize(e *result.Endurance, elapsed time.Duration) {
+func (r *run) summarize(e *measured.Endurance, elapsed time.Duration) {
 	all, part, began := newHDR(), newHDR(), time.Duration(0)
 	for i, p := range r.monitor.peaks {
 		h := r.latencies[i].hdr()
@@ -48,7 +48,7 @@ func (r *run) summarize(e *result.Endurance, elapsed time.Duration) {
 		if !p.read || end <= began {
 			continue
 		}
-		e.Intervals = append(e.Intervals, result.Interval{
+		e.Intervals = append(e.Intervals, measured.Interval{
 			End: end.Seconds(), Rate: float64(part.TotalCount()) / (end - began).Seconds(), Heap: p.heap, LagTransactions: p.lag,
 			P999: r.Clock.Nanoseconds(part.ValueAtQuantile(99.9)), Max: r.Clock.Nanoseconds(part.Max()),
 		})
@@ -67,7 +67,7 @@ func (r *run) summarize(e *result.Endurance, elapsed time.Duration) {
 //
 // If the process has lost a share of its CPU time, a preempted transaction waits correspondingly longer.
 // A finding that this or a lowered cap may explain leaves the run undecided.
-func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
+func (r *run) judge(e *measured.Endurance, finalHeap, further int64) {
 	m, limit := &r.monitor, time.Duration(float64(r.StallLimit)/(1-r.lost))
 	if r.noVacuum {
 		m.longest, m.behind, m.early = 0, 0, core.None

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/result"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/rank"
 	"xidlab/variants/epoch"
@@ -42,7 +42,7 @@ func (s *yieldingSession) Begin() (core.Xid, error) {
 func BenchmarkYield(b *testing.B) {
 	const goroutines, length = 64, 5 * time.Second
 	var rates [2]rank.Series
-	var worst [2]result.Endurance
+	var worst [2]measured.Endurance
 	for round := 0; b.Loop(); round++ {
 		for _, i := range []int{round % 2, 1 - round%2} {
 			e, err := Run(b.Context(), Config{

@@ -8,18 +8,18 @@ import (
 	"slices"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
+	"xidlab/internal/measured"
 )
 
 // A Measurement is the part of a run that validates the model.
 type Measurement struct {
-	run        *result.Run
-	rows       []*result.Row // of the headline mode
-	unpinned   []*result.Row // with several threads
+	run        *measured.Run
+	rows       []*measured.Row // of the headline mode
+	unpinned   []*measured.Row // with several threads
 	workloads  map[string]Workload
 	references []evidence.Case // of the contended ones
 	atomic     float64         // nanoseconds of an uncontended fetch-add
@@ -28,17 +28,17 @@ type Measurement struct {
 
 // NewMeasurement selects the rows of r. find returns the workload of a row, or why the row
 // cannot be simulated. The error says what r lacks.
-func NewMeasurement(r *result.Run, find func(variant, workload string) (w Workload, omitted string)) (*Measurement, error) {
+func NewMeasurement(r *measured.Run, find func(variant, workload string) (w Workload, omitted string)) (*Measurement, error) {
 	m := &Measurement{run: r, workloads: map[string]Workload{}}
 	reasons, counts := []string(nil), map[string]int{}
-	usable := func(row *result.Row) bool {
+	usable := func(row *measured.Row) bool {
 		reason := ""
 		switch {
 		case row.Threads > min(cmp.Or(r.Facts.Procs, r.Env.CPUs()), evidence.MaxCores):
 			reason = "more threads than CPUs, or than the simulator has"
 		case len(undisturbed(row)) == 0:
 			reason = "every sample was affected by external load"
-		case row.Variant != result.Reference:
+		case row.Variant != measured.Reference:
 			var w Workload
 			if w, reason = find(row.Variant, row.FullName()); reason == "" {
 				m.workloads[w.Name] = w
@@ -49,18 +49,18 @@ func NewMeasurement(r *result.Run, find func(variant, workload string) (w Worklo
 		}
 		return reason == ""
 	}
-	m.rows = slices.DeleteFunc(r.Headline(), func(row *result.Row) bool { return !usable(row) })
+	m.rows = slices.DeleteFunc(r.Headline(), func(row *measured.Row) bool { return !usable(row) })
 	unpinned := *r
-	unpinned.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(row result.Row) bool { return row.Pinned || row.Threads == 1 })
-	m.unpinned = slices.DeleteFunc(unpinned.Headline(), func(row *result.Row) bool {
-		return len(undisturbed(row)) == 0 || !slices.ContainsFunc(m.rows, func(o *result.Row) bool {
+	unpinned.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(row measured.Row) bool { return row.Pinned || row.Threads == 1 })
+	m.unpinned = slices.DeleteFunc(unpinned.Headline(), func(row *measured.Row) bool {
+		return len(undisturbed(row)) == 0 || !slices.ContainsFunc(m.rows, func(o *measured.Row) bool {
 			return o.Variant == row.Variant && o.Threads == row.Threads && o.FullName() == row.FullName()
 		})
 	})
 	for i := range r.Rows {
 		switch row := &r.Rows[i]; {
-		case row.Variant != result.Reference || len(row.Slices) == 0:
-		case row.Workload == result.FetchAddPadded && row.Threads == 1 && usable(row):
+		case row.Variant != measured.Reference || len(row.Slices) == 0:
+		case row.Workload == measured.FetchAddPadded && row.Threads == 1 && usable(row):
 			m.atomic = significant(1e9 / m.caseOf(row).Measured)
 		case kernels[row.Workload] != nil && row.Threads > 1 && usable(row):
 			m.references = append(m.references, m.caseOf(row))
@@ -69,17 +69,17 @@ func NewMeasurement(r *result.Run, find func(variant, workload string) (w Worklo
 	for _, reason := range reasons {
 		m.omitted = append(m.omitted, fmt.Sprintf("%s left out: %s.", format.Plural(counts[reason], "case"), reason))
 	}
-	has := func(test func(*result.Row) bool) bool { return slices.ContainsFunc(m.rows, test) }
+	has := func(test func(*measured.Row) bool) bool { return slices.ContainsFunc(m.rows, test) }
 	hasReference := func(name string) bool {
 		return slices.ContainsFunc(m.references, func(c evidence.Case) bool { return c.Workload == name })
 	}
 	lacks := ""
 	switch {
-	case !has(func(row *result.Row) bool { return row.Threads == 1 }):
+	case !has(func(row *measured.Row) bool { return row.Threads == 1 }):
 		lacks = "no usable one-thread case to calibrate on"
-	case !has(func(row *result.Row) bool { return row.Threads > 1 }):
+	case !has(func(row *measured.Row) bool { return row.Threads > 1 }):
 		lacks = "no usable case with several threads to validate on"
-	case m.atomic == 0 || !hasReference(result.FetchAdd) || !hasReference(result.PingPong):
+	case m.atomic == 0 || !hasReference(measured.FetchAdd) || !hasReference(measured.PingPong):
 		m.references = nil
 		m.omitted = append(m.omitted, "The run lacks undisturbed reference cases, so the latencies are not fitted: they are those of -machine.")
 		return m, nil
@@ -93,7 +93,7 @@ func NewMeasurement(r *result.Run, find func(variant, workload string) (w Worklo
 }
 
 // undisturbed returns the rates of the samples that ran in parallel, without external load.
-func undisturbed(row *result.Row) (rates []float64) {
+func undisturbed(row *measured.Row) (rates []float64) {
 	for _, s := range row.Slices {
 		if s.Contaminated() == "" && !s.Apart() {
 			rates = append(rates, s.Rate())
@@ -102,11 +102,11 @@ func undisturbed(row *result.Row) (rates []float64) {
 	return rates
 }
 
-func (m *Measurement) caseOf(row *result.Row) evidence.Case {
+func (m *Measurement) caseOf(row *measured.Row) evidence.Case {
 	rate := stats.Summarize(undisturbed(row))
 	return evidence.Case{
 		Workload: row.FullName(), Subject: row.Variant, Threads: row.Threads, Measured: rate.Median, Samples: rate.N, Low: rate.Lo, High: rate.Hi,
-		Fitted: row.Threads == 1 || row.Variant == result.Reference,
+		Fitted: row.Threads == 1 || row.Variant == measured.Reference,
 	}
 }
 
@@ -127,12 +127,12 @@ func (m *Measurement) Trial(ctx context.Context, simulate Simulator, s Settings)
 	if t.Cases, err = m.fitLatencies(ctx, p, s.Seed); err != nil {
 		return nil, err
 	}
-	alone, work, err := m.predict(ctx, simulate, s, slices.DeleteFunc(slices.Clone(m.rows), func(row *result.Row) bool { return row.Threads > 1 }))
+	alone, work, err := m.predict(ctx, simulate, s, slices.DeleteFunc(slices.Clone(m.rows), func(row *measured.Row) bool { return row.Threads > 1 }))
 	if err != nil {
 		return nil, err
 	}
 	fitCosts(ctx, p, alone, work, m.workloads)
-	together, _, err := m.predict(ctx, simulate, s, slices.DeleteFunc(slices.Clone(m.rows), func(row *result.Row) bool { return row.Threads == 1 }))
+	together, _, err := m.predict(ctx, simulate, s, slices.DeleteFunc(slices.Clone(m.rows), func(row *measured.Row) bool { return row.Threads == 1 }))
 	if err != nil {
 		return nil, err
 	}
@@ -158,7 +158,7 @@ func (m *Measurement) Trial(ctx context.Context, simulate Simulator, s Settings)
 var ErrFailed = errors.New("fails on the simulated machine")
 
 // predict simulates rows.
-func (m *Measurement) predict(ctx context.Context, simulate Simulator, s Settings, rows []*result.Row) (cases evidence.Cases, results []machine.Result, err error) {
+func (m *Measurement) predict(ctx context.Context, simulate Simulator, s Settings, rows []*measured.Row) (cases evidence.Cases, results []machine.Result, err error) {
 	var jobs []job.Job
 	for _, row := range rows {
 		cases = append(cases, m.caseOf(row))

@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/internal/machine"
+	"xidlab/internal/measured"
 )
 
 // A kernel is a microbenchmark, written as its accesses. It returns the step of a new instance,
@@ -43,8 +43,8 @@ var kernels = map[string]*benchmark{
 	"go-mutex":                    {goMutex, sleepsInGo},
 	"go-map-reads-75":             {syncMap(750), sleepsInGo},
 	"go-map-reads-99":             {syncMap(990), sleepsInGo},
-	result.FetchAdd:               {fetchAdd, neverSleeps},
-	result.PingPong:               {pingPong, neverSleeps},
+	measured.FetchAdd:             {fetchAdd, neverSleeps},
+	measured.PingPong:             {pingPong, neverSleeps},
 }
 
 func newPlace() machine.Place { return machine.Place{Line: new(machine.Line)} }

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/result"
 	"xidlab/internal/machine/job"
+	"xidlab/internal/measured"
 )
 
 func TestAFailureOnAnotherMachineRemovesEveryCurve(t *testing.T) {
@@ -53,7 +53,7 @@ func TestCalibrationKnowsTheWork(t *testing.T) {
 	truth := profile(t, DefaultProfile)
 	r := measuredOn(t, truth, 1)
 	for _, row := range r.Rows {
-		if s := &row.Slices[0]; row.Variant != result.Reference {
+		if s := &row.Slices[0]; row.Variant != measured.Reference {
 			s.Seconds += float64(s.Ops) * work.Seconds() / float64(row.Threads)
 		}
 	}

@@ -14,10 +14,10 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/internal/limit"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
@@ -147,19 +147,19 @@ func TestDriftWidensTheBand(t *testing.T) {
 
 // measuredOn returns a run of formula's variants on a machine. Its two-thread rows are faster
 // than perfect scaling by a factor.
-func measuredOn(t *testing.T, p evidence.Profile, factor float64) *result.Run {
-	r := &result.Run{Env: evidence.Env{Allowed: "0-1", Online: "0-1", GOMAXPROCS: 2}}
+func measuredOn(t *testing.T, p evidence.Profile, factor float64) *measured.Run {
+	r := &measured.Run{Env: evidence.Env{Allowed: "0-1", Online: "0-1", GOMAXPROCS: 2}}
 	add := func(variant, workload string, threads int, rate float64) {
-		slice := result.Slice{Ops: 1000, Seconds: 1000 / rate, WorkerOps: make([]int64, threads), Contamination: result.Contamination{CoRun: 1}}
-		r.Rows = append(r.Rows, result.Row{Variant: variant, Workload: workload, Threads: threads, Slices: []result.Slice{slice}})
+		slice := measured.Slice{Ops: 1000, Seconds: 1000 / rate, WorkerOps: make([]int64, threads), Contamination: measured.Contamination{CoRun: 1}}
+		r.Rows = append(r.Rows, measured.Row{Variant: variant, Workload: workload, Threads: threads, Slices: []measured.Slice{slice}})
 	}
-	add(result.Reference, result.FetchAddPadded, 1, 1e9/p.Costs.Atomic)
-	for _, name := range []string{result.FetchAdd, result.PingPong} {
+	add(measured.Reference, measured.FetchAddPadded, 1, 1e9/p.Costs.Atomic)
+	for _, name := range []string{measured.FetchAdd, measured.PingPong} {
 		rate, err := kernels[name].rate(p, 0, 2, 7, judgeEvents)
 		if err != nil {
 			t.Fatal(err)
 		}
-		add(result.Reference, name, 2, rate)
+		add(measured.Reference, name, 2, rate)
 	}
 	for _, variant := range []string{"ops", "calls", "copies"} {
 		w := works[variant]
@@ -222,9 +222,9 @@ func TestFitKnowsWhetherThereIsACounter(t *testing.T) {
 }
 
 func TestUnusableRuns(t *testing.T) {
-	for want, drop := range map[string]func(result.Row) bool{
-		"one-thread case": func(r result.Row) bool { return r.Threads == 1 },
-		"several threads": func(r result.Row) bool { return r.Threads == 2 },
+	for want, drop := range map[string]func(measured.Row) bool{
+		"one-thread case": func(r measured.Row) bool { return r.Threads == 1 },
+		"several threads": func(r measured.Row) bool { return r.Threads == 2 },
 	} {
 		r := measuredOn(t, profile(t, DefaultProfile), 1)
 		r.Rows = slices.DeleteFunc(r.Rows, drop)

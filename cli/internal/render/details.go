@@ -9,6 +9,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // A group is the rows of a workload at its largest number of threads, in the first
@@ -17,12 +18,12 @@ type group struct {
 	name    string
 	threads int
 	mode    string
-	rows    []*result.Row
+	rows    []*measured.Row
 }
 
 // largest returns a group for each workload, in order of appearance, and the names
 // of all variants, likewise.
-func largest(r *result.Run) (groups []group, variants []string) {
+func largest(r *measured.Run) (groups []group, variants []string) {
 	at := map[string]int{}
 	for _, row := range r.Measured() {
 		if row.Pinned && r.Unpinned {
@@ -37,7 +38,7 @@ func largest(r *result.Run) (groups []group, variants []string) {
 		switch g := &groups[k]; {
 		case row.Mode() != g.mode || row.Threads < g.threads:
 		case row.Threads > g.threads:
-			g.threads, g.rows = row.Threads, []*result.Row{row}
+			g.threads, g.rows = row.Threads, []*measured.Row{row}
 		default:
 			g.rows = append(g.rows, row)
 		}
@@ -85,7 +86,7 @@ func (s *sheet) table(w io.Writer) {
 
 // writeCollections writes what the garbage collector did in rows in which it ran,
 // with the largest number of threads of each workload.
-func writeCollections(out io.Writer, r *result.Run) error {
+func writeCollections(out io.Writer, r *measured.Run) error {
 	s := newSheet(group{}, r.Variants())
 	most := map[string]int{}
 	for i := range r.Rows {
@@ -94,7 +95,7 @@ func writeCollections(out io.Writer, r *result.Run) error {
 	}
 	for i := range r.Rows {
 		row := &r.Rows[i]
-		if row.GCCycles == 0 || row.Variant == result.Reference || row.Threads < most[row.FullName()] {
+		if row.GCCycles == 0 || row.Variant == measured.Reference || row.Threads < most[row.FullName()] {
 			continue
 		}
 		wall := 0.0
@@ -115,7 +116,7 @@ func writeCollections(out io.Writer, r *result.Run) error {
 // writeDetails writes what the tables do not: the latencies of single calls, those
 // in doubt marked, and what the runs have to say beside speed. What is 0 for all
 // variants is left out.
-func writeDetails(out io.Writer, r *result.Run) error {
+func writeDetails(out io.Writer, r *measured.Run) error {
 	w := format.Columns(out)
 	groups, variants := largest(r)
 	if len(groups) == 0 {
@@ -157,10 +158,10 @@ func writeDetails(out io.Writer, r *result.Run) error {
 
 // crowded reports whether so many threads take turns. Then the tail of latencies
 // matters: who waits for one that has no CPU waits for a turn of others.
-func crowded(r *result.Run, threads int) bool { return threads > r.Procs() }
+func crowded(r *measured.Run, threads int) bool { return threads > r.Procs() }
 
 // quantiles writes those that the sample was large enough for.
-func quantiles(l result.Latency) string {
+func quantiles(l measured.Latency) string {
 	var parts []string
 	for _, q := range []float64{.5, .99, .999} {
 		if ns, ok := l.At(q); ok {
@@ -175,6 +176,6 @@ func quantiles(l result.Latency) string {
 }
 
 // Run writes all tables of a run.
-func Run(out io.Writer, r *result.Run) error {
+func Run(out io.Writer, r *measured.Run) error {
 	return cmp.Or(result.WriteTables(out, r), Scaling(out, r), writeDetails(out, r), writeCollections(out, r), Responses(out, r))
 }

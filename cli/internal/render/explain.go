@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // Explanation writes the variants' internal counters, followed by a description of each counter.
 // Two variants may use the same name for different counters.
-func Explanation(out io.Writer, r *result.Run) error {
+func Explanation(out io.Writer, r *measured.Run) error {
 	w := format.Columns(out)
 	fmt.Fprintf(w, "\nInternal counters: events per 1000 ops, or (=) the value at the end of a sample.\n")
 	groups, variants := largest(r)

@@ -5,8 +5,8 @@ import (
 	"io"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/scaling"
 )
 
@@ -54,7 +54,7 @@ func Validation(w io.Writer, v *evidence.Validation) {
 		fitted := evidence.Cases(v.Run.Cases).Without(func(c evidence.Case) bool { return c.Threads > 1 })
 		fmt.Fprintf(w, "The fitted one-thread cases have a median error of %s.\n", format.Percent(fitted.MedianError()))
 		for _, c := range v.Run.Cases {
-			if c.Workload == result.PingPong && c.High > evidence.MaxFactor*c.Low {
+			if c.Workload == measured.PingPong && c.High > evidence.MaxFactor*c.Low {
 				fmt.Fprintf(w, "The time of a cache-line transfer varied %.1f× between samples; the model has only one.\n", c.High/c.Low)
 			}
 		}

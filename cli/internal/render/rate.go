@@ -5,13 +5,13 @@ import (
 	"io"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // Responses writes the response times of requests, if they were measured. It shows the times in a
 // closed loop together with those at each fixed rate.
-func Responses(out io.Writer, r *result.Run) error {
+func Responses(out io.Writer, r *measured.Run) error {
 	groups, variants := largest(r)
 	w := format.Columns(out)
 	doubtful, saturated := false, false
@@ -45,7 +45,7 @@ func Responses(out io.Writer, r *result.Run) error {
 }
 
 // responseTimes writes the quantiles that there were enough requests for.
-func responseTimes(l result.Latency) string {
+func responseTimes(l measured.Latency) string {
 	var parts []string
 	for _, q := range []float64{.5, .99, .999} {
 		if ns, ok := l.At(q); ok {

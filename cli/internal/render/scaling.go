@@ -5,18 +5,18 @@ import (
 	"io"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // Scaling writes how throughput grows with threads, in the first mode with the most
 // thread counts: a fitted curve where there is one. Other modes are in the JSON output.
-func Scaling(out io.Writer, r *result.Run) error {
+func Scaling(out io.Writer, r *measured.Run) error {
 	list := r.Scalings()
 	if len(list) == 0 {
 		return nil
 	}
-	mode := slices.MaxFunc(list, func(a, b result.Scaling) int { return len(a.Threads) - len(b.Threads) }).Mode
+	mode := slices.MaxFunc(list, func(a, b measured.Scaling) int { return len(a.Threads) - len(b.Threads) }).Mode
 	w := format.Columns(out)
 	fmt.Fprintf(w, "\nScaling, %s: throughput relative to %s and, where possible,\na fit of the Universal Scalability Law (σ contention, κ coherency).\n", mode, format.Plural(list[0].Threads[0], "thread"))
 	s := newSheet(group{}, r.Variants())

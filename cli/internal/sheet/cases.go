@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 	"xidlab/internal/scorecard"
@@ -19,7 +19,7 @@ import (
 // A record is one row of the table.
 type record struct {
 	stage, workload, variant string
-	row                      *result.Row // or nil
+	row                      *measured.Row // or nil
 	params                   map[string]string
 	threads                  int
 	mode, unit               string
@@ -41,11 +41,11 @@ func (c *record) noteIf(applies bool, note string) {
 }
 
 // records returns those of all stages, in the order of a run. The memory of a long reader comes first.
-func records(whole *result.Run) []record {
+func records(whole *measured.Run) []record {
 	failed, facts := whole.Failed(), whole.Facts
 	r := whole.Without(failed) // such a variant keeps only the rows that say what it did
 	list := slices.Concat(memory(r), checks(r), endurance(whole), throughputs("workloads", r), responses("responses", r))
-	for _, stage := range result.StoreStages() {
+	for _, stage := range measured.StoreStages() {
 		if stage.Responses {
 			list = append(list, responses(stage.Name, stage.Of(r))...)
 		} else {
@@ -56,7 +56,7 @@ func records(whole *result.Run) []record {
 	list = slices.DeleteFunc(list, func(c record) bool { return verdict.Hidden(whole, c.variant) })
 	for i := range list {
 		c := &list[i]
-		row := cmp.Or(c.row, &result.Row{Workload: parameter.Base(c.workload)})
+		row := cmp.Or(c.row, &measured.Row{Workload: parameter.Base(c.workload)})
 		c.params, c.workload = parameters(c.workload, verdict.WorkloadSpecs(row), c.params), row.Workload
 		delete(c.params, "workers") // the column threads has them
 		for key, value := range parameters(c.variant, verdict.VariantSpecs(r, c.variant), nil) {
@@ -94,7 +94,7 @@ func parameters(name string, specs []parameter.Spec, others map[string]string) m
 }
 
 // memory returns what each long reader costs.
-func memory(r *result.Run) (list []record) {
+func memory(r *measured.Run) (list []record) {
 	metrics := []struct{ name, unit string }{
 		{verdict.HeapGrowth, "MiB of heap growth"}, {oltp.RetainedVersions, "old versions"},
 	}
@@ -103,7 +103,7 @@ func memory(r *result.Run) (list []record) {
 			if x, ok := row.Metric(m.name); ok {
 				c := recordOf("memory", row)
 				c.unit, c.value = m.unit, single(x)
-				c.noteIf(slices.ContainsFunc(row.Slices, func(s result.Slice) bool { return s.Capped }), "capped")
+				c.noteIf(slices.ContainsFunc(row.Slices, func(s measured.Slice) bool { return s.Capped }), "capped")
 				list = append(list, c)
 			}
 		}
@@ -111,7 +111,7 @@ func memory(r *result.Run) (list []record) {
 	return list
 }
 
-func checks(r *result.Run) (list []record) {
+func checks(r *measured.Run) (list []record) {
 	for _, check := range r.Checks {
 		c := record{stage: "check", variant: check.Variant, unit: "operations", value: single(float64(check.Operations))}
 		c.noteIf(check.Vacuous, "vacuous")
@@ -122,7 +122,7 @@ func checks(r *result.Run) (list []record) {
 }
 
 // endurance gives no interval and no ratio, because each variant has one run, at a time of its own.
-func endurance(r *result.Run) (list []record) {
+func endurance(r *measured.Run) (list []record) {
 	for _, e := range r.Endurance {
 		c := record{stage: "endurance", variant: e.Variant, threads: e.Goroutines, unit: "transactions/s"}
 		var rates []float64
@@ -141,13 +141,13 @@ func endurance(r *result.Run) (list []record) {
 	return list
 }
 
-func recordOf(stage string, row *result.Row) record {
+func recordOf(stage string, row *measured.Row) record {
 	return record{stage: stage, workload: row.FullName(), variant: row.Variant, threads: row.Threads, mode: row.Mode(),
 		row: row}
 }
 
-func touched(samples []result.Slice) bool {
-	return slices.ContainsFunc(samples, func(s result.Slice) bool { return s.Busy })
+func touched(samples []measured.Slice) bool {
+	return slices.ContainsFunc(samples, func(s measured.Slice) bool { return s.Busy })
 }
 
 // standings returns the short table of a verdict, or that of each value of a sweep. v may be nil.
@@ -184,7 +184,7 @@ func standings(v *verdict.Verdict) (list []record) {
 }
 
 // throughputs compares each case with the baseline in the same mode.
-func throughputs(stage string, r *result.Run) (list []record) {
+func throughputs(stage string, r *measured.Run) (list []record) {
 	matrices := map[string]*rank.Matrix{}
 	for _, row := range r.Rows {
 		if len(row.Slices) == 0 {
@@ -195,13 +195,13 @@ func throughputs(stage string, r *result.Run) (list []record) {
 		if percent, ok := row.Metric("write-conflicts-percent"); ok {
 			c.conflicts = number(percent)
 		}
-		if row.Variant == result.Reference {
-			c.stage = result.Reference
+		if row.Variant == measured.Reference {
+			c.stage = measured.Reference
 			c.noteIf(r.Figures(&row).Doubtful(), "unreliable")
 		} else {
 			if matrices[c.mode] == nil {
 				part := *r
-				part.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(other result.Row) bool {
+				part.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(other measured.Row) bool {
 					return other.Mode() != c.mode
 				})
 				matrices[c.mode] = rank.New(&part)
@@ -229,7 +229,7 @@ func (c *record) relate(m *rank.Matrix) {
 	}
 }
 
-func responses(stage string, r *result.Run) (list []record) {
+func responses(stage string, r *measured.Run) (list []record) {
 	for _, row := range r.Rows {
 		for _, response := range row.Responses {
 			c := recordOf(stage, &row)
@@ -250,7 +250,7 @@ func responses(stage string, r *result.Run) (list []record) {
 	return list
 }
 
-func unmeasured(r *result.Run) (list []record) {
+func unmeasured(r *measured.Run) (list []record) {
 	for _, f := range r.Failures {
 		list = append(list, record{
 			stage: "failed", workload: f.Workload, variant: f.Variant, threads: f.Threads, notes: []string{f.Error},

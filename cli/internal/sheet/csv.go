@@ -11,14 +11,14 @@ import (
 	"time"
 	"unicode"
 
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // CSV returns the table of the runs, or nil if they have no cases. The parameters come last, so that the other
 // columns are the same for every run.
-func CSV(runs []*result.Run) []byte {
+func CSV(runs []*measured.Run) []byte {
 	all := make([][]record, len(runs))
 	var keys []string
 	for i, r := range runs {

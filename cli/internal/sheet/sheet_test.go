@@ -9,24 +9,24 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
 func TestEveryStageHasItsRows(t *testing.T) {
 	r := scorecardtest.Run(scorecardtest.Three()...)
 	r.Final, r.Clients = r.Store[:2], slices.Clone(r.Store[:1])
-	times := result.Latency{Quantiles: []result.Quantile{{Q: 0.5, Nanoseconds: 7}, {Q: 0.99, Nanoseconds: 90}}}
-	r.Clients[0].Responses = []result.Response{{Rate: 1000, Unserved: 1, Latency: times}}
+	times := measured.Latency{Quantiles: []measured.Quantile{{Q: 0.5, Nanoseconds: 7}, {Q: 0.99, Nanoseconds: 90}}}
+	r.Clients[0].Responses = []measured.Response{{Rate: 1000, Unserved: 1, Latency: times}}
 	for variant, speed := range map[string]float64{"rwmutex": 2, "=1+1": 1} {
-		row := scorecardtest.Row(variant, "ycsb-a", 2, 3, speed, result.Param{Key: "flush", Value: "1ms"})
+		row := scorecardtest.Row(variant, "ycsb-a", 2, 3, speed, measured.Param{Key: "flush", Value: "1ms"})
 		row.GC, row.Slices[0].Busy = "off", variant == "rwmutex"
 		r.Rows = append(r.Rows, row)
 	}
-	r.Busy, r.Facts = true, result.RunFacts{MarksLoad: true}
+	r.Busy, r.Facts = true, measured.RunFacts{MarksLoad: true}
 	r.Skipped = []evidence.Skip{{Variant: "epoch", Workload: "retain", Lacks: "core.Retainer"}}
 	r.Failures = []evidence.Failure{{Variant: "osic", Workload: "mixed", Threads: 2, Error: "lost"}}
-	rows, err := csv.NewReader(bytes.NewReader(CSV([]*result.Run{r}))).ReadAll()
+	rows, err := csv.NewReader(bytes.NewReader(CSV([]*measured.Run{r}))).ReadAll()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,9 +7,9 @@ import (
 
 	"xidlab/harness/check"
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )
 
@@ -37,7 +37,7 @@ const (
 type Entry struct {
 	Name, Summary string
 	Load          workload.Load // nil for BuiltinTrace, which depends on -pace, and for those of the gate alone
-	Kind          result.Kind
+	Kind          measured.Kind
 	Scorecard     bool // it is no default workload, but the default run adds it for the scorecard
 	*Group
 }
@@ -73,12 +73,12 @@ var (
 )
 
 // scorecard has the single operations that the scorecard uses, and their kinds.
-var scorecard = map[string]result.Kind{
-	OldRows: result.KindCalls,
+var scorecard = map[string]measured.Kind{
+	OldRows: measured.KindCalls,
 
-	"txn-horizon/oldest=required": result.KindCalls, "txn-horizon/oldest=active": result.KindCalls,
-	"session-txn": result.KindSessions, "session-guarded": result.KindSessions,
-	"session-horizon": result.KindHorizon,
+	"txn-horizon/oldest=required": measured.KindCalls, "txn-horizon/oldest=active": measured.KindCalls,
+	"session-txn": measured.KindSessions, "session-guarded": measured.KindSessions,
+	"session-horizon": measured.KindHorizon,
 }
 
 // curves has the microbenchmarks that a default run measures at all its thread counts.
@@ -90,16 +90,16 @@ func (e Entry) HasCurve() bool { return slices.Contains(curves, e.Name) }
 // All returns the catalogue, in the order of xbench list.
 func All() (all []Entry) {
 	all = add(all, defaults, workload.All()...)
-	all = append(all, Entry{Name: BuiltinTrace, Kind: result.KindTrace, Group: defaults,
+	all = append(all, Entry{Name: BuiltinTrace, Kind: measured.KindTrace, Group: defaults,
 		Summary: "replay of a PostgreSQL log: pgbench at several isolation levels, " +
 			"with savepoints and a long-running reader"})
 	all = add(all, store, oltp.Presets()...)
 	all = add(all, operations, workload.Operations()...)
 	all = add(all, levels, workload.Stored()...)
 	all = add(all, scripts, check.Scripts()...)
-	return append(all, Entry{Name: StalledVacuum, Kind: result.KindCalls, Group: gateOnly,
+	return append(all, Entry{Name: StalledVacuum, Kind: measured.KindCalls, Group: gateOnly,
 		Summary: "memory that a transaction leaves behind while the vacuum is stalled"},
-		Entry{Name: SessionRollback, Kind: result.KindSessions, Group: gateOnly,
+		Entry{Name: SessionRollback, Kind: measured.KindSessions, Group: gateOnly,
 			Summary: "aborting transactions through each worker's own session: Begin, Rollback"})
 }
 
@@ -116,17 +116,17 @@ func add[L summarized](all []Entry, g *Group, loads ...L) []Entry {
 }
 
 // Facts describes a workload for the rows of a result.
-func Facts(l workload.Load) result.RowFacts {
+func Facts(l workload.Load) measured.RowFacts {
 	switch l := l.(type) {
 	case *oltp.Load:
-		return result.RowFacts{Kind: result.KindStore, Defaults: parameter.Defaults(l.Parameters())}
+		return measured.RowFacts{Kind: measured.KindStore, Defaults: parameter.Defaults(l.Parameters())}
 	case *replay.Load:
-		return result.RowFacts{Kind: result.KindTrace}
+		return measured.RowFacts{Kind: measured.KindTrace}
 	}
 	if slices.ContainsFunc(workload.Stored(), func(mix *workload.Mix) bool { return mix.Name() == l.Name() }) {
-		return result.RowFacts{Kind: result.KindLevels}
+		return measured.RowFacts{Kind: measured.KindLevels}
 	}
-	return result.RowFacts{Kind: cmp.Or(scorecard[l.Name()], scorecard[parameter.Base(l.Name())], result.KindCalls)}
+	return measured.RowFacts{Kind: cmp.Or(scorecard[l.Name()], scorecard[parameter.Base(l.Name())], measured.KindCalls)}
 }
 
 // Refusal says why a command cannot use the workloads, and what to do instead. It is "" if the command can.
@@ -157,10 +157,10 @@ func StoreNames() (names []string) {
 
 // NeedsPlainCalls reports whether the gate cannot run e on a variant with only sessions.
 func (e Entry) NeedsPlainCalls() bool {
-	return e.Kind != result.KindSessions && e.Kind != result.KindHorizon && e.Kind != result.KindStore
+	return e.Kind != measured.KindSessions && e.Kind != measured.KindHorizon && e.Kind != measured.KindStore
 }
 
 // ThroughSessions reports whether e is a microbenchmark of run that also runs on a variant with only sessions.
 func (e Entry) ThroughSessions() bool {
-	return (e.Kind == result.KindSessions || e.Kind == result.KindHorizon) && e.Refusal(Run) == ""
+	return (e.Kind == measured.KindSessions || e.Kind == measured.KindHorizon) && e.Refusal(Run) == ""
 }

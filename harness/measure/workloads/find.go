@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )
 
@@ -107,7 +107,7 @@ func find(by Command, name string) ([]Entry, error) {
 	case len(keys) > 0:
 		name = base
 	}
-	known := Names(func(e Entry) bool { return e.Kind != result.KindStore && e.Refusal(by) == "" })
+	known := Names(func(e Entry) bool { return e.Kind != measured.KindStore && e.Refusal(by) == "" })
 	if store.Refusal(by) == "" {
 		known = append(known, StoreNames()...)
 	}

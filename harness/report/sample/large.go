@@ -4,17 +4,17 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // Large returns a large synthetic run, with ten variants on 192 CPUs. It has the workloads of
 // [Full] and one more.
-func Large() *result.Run {
+func Large() *measured.Run {
 	r := Run()
 	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS = "0-191", "0-191", 192
 	variants := slices.Concat(Variants, []string{"procarray", "csn-log", "flat-combining", "copy-on-write", "hazard-pointers"})
-	loads := slices.DeleteFunc(Full().Headline(), func(row *result.Row) bool { return row.Threads > 1 || row.Variant != result.Baseline })
-	loads = append(loads, &result.Row{Workload: "txn-snapshot", Params: []result.Param{{Key: "active", Value: "16"}}})
+	loads := slices.DeleteFunc(Full().Headline(), func(row *measured.Row) bool { return row.Threads > 1 || row.Variant != measured.Baseline })
+	loads = append(loads, &measured.Row{Workload: "txn-snapshot", Params: []measured.Param{{Key: "active", Value: "16"}}})
 	for w, load := range loads {
 		for _, threads := range []int{1, 2, 4, 8, 16, 32, 64, 96, 128, 192} {
 			for v, name := range variants {

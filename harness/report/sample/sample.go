@@ -10,9 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/costs"
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // Variants are the variants in all synthetic results.
@@ -32,7 +31,7 @@ var Started = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 // Work specifies benchmark cases that differ only in the variant.
 type Work struct {
 	Workload  string
-	Params    []result.Param
+	Params    []measured.Param
 	Threads   int
 	Mode      Mode
 	Slices    int                // number of samples; 20 if 0
@@ -49,9 +48,9 @@ type Mode struct {
 }
 
 // Run returns a run of the given work, with samples paired across the variants.
-func Run(works ...Work) *result.Run {
-	r := &result.Run{
-		Schema: result.Schema, Xbench: "v0.1.0", Command: []string{"xbench", "run"}, Seed: 1,
+func Run(works ...Work) *measured.Run {
+	r := &measured.Run{
+		Schema: measured.Schema, Xbench: "v0.1.0", Command: []string{"xbench", "run"}, Seed: 1,
 		Started: Started, Finished: Started.Add(100 * time.Second), Env: Machine,
 	}
 	r.Facts.CountsLag = true
@@ -60,17 +59,17 @@ func Run(works ...Work) *result.Run {
 }
 
 // Add adds the benchmark cases of the given work to a run.
-func Add(r *result.Run, works ...Work) {
+func Add(r *measured.Run, works ...Work) {
 	for k, w := range works {
 		rng := rand.New(rand.NewPCG(uint64(len(r.Rows)), uint64(k)))
 		names := make([]string, 0, len(w.Times))
-		for _, v := range append([]string{result.Reference}, Variants...) {
+		for _, v := range append([]string{measured.Reference}, Variants...) {
 			if w.Times[v] > 0 {
 				names = append(names, v)
 			}
 		}
 		for _, v := range names {
-			row := result.Row{Workload: w.Workload, Params: w.Params, Variant: v, Threads: w.Threads, Pinned: !w.Mode.Unpinned, GC: cmp.Or(w.Mode.GC, "off"), Unit: "transaction"}
+			row := measured.Row{Workload: w.Workload, Params: w.Params, Variant: v, Threads: w.Threads, Pinned: !w.Mode.Unpinned, GC: cmp.Or(w.Mode.GC, "off"), Unit: "transaction"}
 			row.Facts.Kind = Kind(w.Workload)
 			n := cmp.Or(w.Slices, 20)
 			for i := range n {
@@ -83,15 +82,15 @@ func Add(r *result.Run, works ...Work) {
 }
 
 // Kind returns the kind of a synthetic workload. One with the name of a built-in workload has the kind of that.
-func Kind(workload string) result.Kind {
-	return cmp.Or(map[string]result.Kind{
-		"pgbench-mixed": result.KindTrace, "ycsb-a": result.KindStore, "ycsb-b": result.KindStore, "tpc-b": result.KindStore,
-		"session-txn": result.KindSessions, "session-guarded": result.KindSessions, "session-horizon": result.KindHorizon,
-	}[workload], result.KindCalls)
+func Kind(workload string) measured.Kind {
+	return cmp.Or(map[string]measured.Kind{
+		"pgbench-mixed": measured.KindTrace, "ycsb-a": measured.KindStore, "ycsb-b": measured.KindStore, "tpc-b": measured.KindStore,
+		"session-txn": measured.KindSessions, "session-guarded": measured.KindSessions, "session-horizon": measured.KindHorizon,
+	}[workload], measured.KindCalls)
 }
 
-func slice(ns float64, threads int, disturbed, apart bool) result.Slice {
-	s := result.Slice{Seconds: 0.02, Contamination: result.Contamination{CoRun: 0.99}}
+func slice(ns float64, threads int, disturbed, apart bool) measured.Slice {
+	s := measured.Slice{Seconds: 0.02, Contamination: measured.Contamination{CoRun: 0.99}}
 	if disturbed {
 		s.Contamination.CoRun, s.Contamination.RunDelay = 0.8, 4*time.Millisecond
 	}
@@ -116,20 +115,20 @@ func times(ns ...float64) map[string]float64 {
 }
 
 // Full returns a run of every workload, with all optional data present.
-func Full() *result.Run {
+func Full() *measured.Run {
 	r := Run()
 	for threads := 1; threads <= 2; threads++ {
 		n := float64(threads)
 		for _, ref := range []struct {
 			name string
 			ns   float64
-		}{{result.EmptyLoop, 0.7}, {result.FetchAdd, 4 * n * n}, {result.FetchAddPadded, 4}, {result.PingPong, 90}} {
-			if threads > 1 || ref.name != result.PingPong {
-				Add(r, Work{Workload: ref.name, Threads: threads, Times: map[string]float64{result.Reference: ref.ns}})
+		}{{measured.EmptyLoop, 0.7}, {measured.FetchAdd, 4 * n * n}, {measured.FetchAddPadded, 4}, {measured.PingPong, 90}} {
+			if threads > 1 || ref.name != measured.PingPong {
+				Add(r, Work{Workload: ref.name, Threads: threads, Times: map[string]float64{measured.Reference: ref.ns}})
 			}
 		}
 		for _, mode := range []Mode{{GC: "ballast"}, {Unpinned: true}} {
-			work := func(name string, params []result.Param, ns ...float64) {
+			work := func(name string, params []measured.Param, ns ...float64) {
 				for i := range ns {
 					if i < 2 {
 						ns[i] *= n
@@ -144,7 +143,7 @@ func Full() *result.Run {
 			work("autocommit", nil, 12, 14, 18, 18, 20)
 			work("txn", nil, 30, 22, 25, 25, 27)
 			for _, active := range []int{0, 256, 4096} {
-				work("txn-snapshot", []result.Param{{Key: "active", Value: strconv.Itoa(active)}}, 90+3*float64(active), 100+2*float64(active), 60, 61, 75)
+				work("txn-snapshot", []measured.Param{{Key: "active", Value: strconv.Itoa(active)}}, 90+3*float64(active), 100+2*float64(active), 60, 61, 75)
 			}
 			for _, name := range []string{"read-mostly", "scan", "long-readers", "rollback", "retain", "mixed", "pgbench-mixed"} {
 				work(name, nil, 400, 380, 150, 152, 160)
@@ -158,9 +157,9 @@ func Full() *result.Run {
 }
 
 // dress gives a row what it may have beside slices.
-func dress(row *result.Row, i int) {
+func dress(row *measured.Row, i int) {
 	row.AllocsPerOp, row.BytesPerOp = 0, 0
-	if row.Variant == result.Reference {
+	if row.Variant == measured.Reference {
 		return
 	}
 	at := float64(slices.Index(Variants, row.Variant))
@@ -171,53 +170,53 @@ func dress(row *result.Row, i int) {
 		row.GCCycles, row.GCPause = 3, 40*time.Microsecond
 	}
 	for _, op := range []string{"begin", "commit"} {
-		l := result.Latency{Op: op, Count: 100000, Max: 2e6}
+		l := measured.Latency{Op: op, Count: 100000, Max: 2e6}
 		for _, q := range []float64{0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.98, 0.99, 0.995, 0.998, 0.999, 0.9995, 0.9999} {
-			l.Quantiles = append(l.Quantiles, result.Quantile{Q: q, Nanoseconds: 20 + at + 8/(1-q)})
+			l.Quantiles = append(l.Quantiles, measured.Quantile{Q: q, Nanoseconds: 20 + at + 8/(1-q)})
 		}
 		row.Latencies = append(row.Latencies, l)
 	}
 	sampled := row.Slices[0]
 	row.Sampled = &sampled
-	row.Metrics = []result.Metric{{Name: "retained-B/op", Value: 0.1 * at}}
+	row.Metrics = []measured.Metric{{Name: "retained-B/op", Value: 0.1 * at}}
 	if row.Workload == "retain" || row.Workload == "mixed" {
-		row.Metrics = append(row.Metrics, result.Metric{Name: "horizon-lag-xids", Value: 10 + 100*at})
+		row.Metrics = append(row.Metrics, measured.Metric{Name: "horizon-lag-xids", Value: 10 + 100*at})
 	}
 	if row.Workload == "pgbench-mixed" {
-		row.Metrics = append(row.Metrics, result.Metric{Name: "horizon-lag-median-xids", Value: 40}, result.Metric{Name: "horizon-samples", Value: 900}, result.Metric{Name: "answers-too-old", Value: 0})
+		row.Metrics = append(row.Metrics, measured.Metric{Name: "horizon-lag-median-xids", Value: 40}, measured.Metric{Name: "horizon-samples", Value: 900}, measured.Metric{Name: "answers-too-old", Value: 0})
 	}
 	if row.Workload == "txn" {
 		for _, rate := range []float64{0, 2e5} {
-			x := result.Response{Rate: rate, Requests: 5000, Latency: row.Latencies[0], Slices: row.Slices[:2]}
+			x := measured.Response{Rate: rate, Requests: 5000, Latency: row.Latencies[0], Slices: row.Slices[:2]}
 			row.Responses = append(row.Responses, x)
 		}
 	}
 	switch {
 	case at >= 2:
-		row.Counters = []result.Counter{{Name: "ticks", Meaning: "of the clock: a finish that found a snapshot since the last", Value: 900 + float64(i)}, {Name: "segments-held", Meaning: "segments of the log that are kept", Value: 4, Gauge: true}}
+		row.Counters = []measured.Counter{{Name: "ticks", Meaning: "of the clock: a finish that found a snapshot since the last", Value: 900 + float64(i)}, {Name: "segments-held", Meaning: "segments of the log that are kept", Value: 4, Gauge: true}}
 	case at == 1:
-		row.Counters = []result.Counter{{Name: "cuts", Meaning: "snapshots that took every lock", Value: 450}}
+		row.Counters = []measured.Counter{{Name: "cuts", Meaning: "snapshots that took every lock", Value: 450}}
 	}
 }
 
-// Costs returns a run of xbench run -costs.
-func Costs() *result.Run {
+// Costs returns a run of xbench run -costs on these workloads.
+func Costs(workloads []string) *measured.Run {
 	r := Run()
 	r.Command = []string{"xbench", "run", "-costs", "-o", "elsewhere"}
 	r.Facts.Costs = true
 	r.Started, r.Finished = Started.Add(-time.Hour), Started.Add(-time.Hour+3*time.Minute)
 	Add(r,
-		Work{Workload: result.FetchAddPadded, Threads: 1, Times: map[string]float64{result.Reference: 4}},
-		Work{Workload: result.InterfaceCall, Threads: 1, Times: map[string]float64{result.Reference: 2}},
-		Work{Workload: result.LoadCompare, Threads: 1, Times: map[string]float64{result.Reference: 0.5}},
-		Work{Workload: result.PingPong, Threads: 2, Times: map[string]float64{result.Reference: 90}},
+		Work{Workload: measured.FetchAddPadded, Threads: 1, Times: map[string]float64{measured.Reference: 4}},
+		Work{Workload: measured.InterfaceCall, Threads: 1, Times: map[string]float64{measured.Reference: 2}},
+		Work{Workload: measured.LoadCompare, Threads: 1, Times: map[string]float64{measured.Reference: 0.5}},
+		Work{Workload: measured.PingPong, Threads: 2, Times: map[string]float64{measured.Reference: 90}},
 	)
-	for _, l := range costs.Loads() {
-		name, param, ok := strings.Cut(l.Name(), "/")
-		var params []result.Param
+	for _, workload := range workloads {
+		name, param, ok := strings.Cut(workload, "/")
+		var params []measured.Param
 		if ok {
 			key, value, _ := strings.Cut(param, "=")
-			params = append(params, result.Param{Key: key, Value: value})
+			params = append(params, measured.Param{Key: key, Value: value})
 		}
 		for threads := 1; threads <= 2; threads++ {
 			Add(r, Work{Workload: name, Params: params, Threads: threads, Times: map[string]float64{"epoch": 20 + 3*float64(threads), "epoch-ordered": 24 + 5*float64(threads)}})

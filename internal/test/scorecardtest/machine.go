@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // Counts has the thread counts of [Machine] for each number of CPUs.
@@ -27,13 +27,13 @@ var laws = []struct {
 
 // Machine returns a run in the shape of a default run on one of the machines in [Counts]. The store and the headline
 // mode of txn have every count. The other cases have the lowest and the highest.
-func Machine(cpus int) *result.Run {
+func Machine(cpus int) *measured.Run {
 	r := Run()
 	list := "0-" + strconv.Itoa(cpus-1)
 	r.Env.CPU, r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS = "Synthetic Processor @ 2.90GHz", list, list, cpus
 	for _, law := range laws {
 		r.Designs = append(r.Designs, evidence.Design{Variant: law.variant, Models: law.models})
-		row := func(workload string, threads, samples int, params ...result.Param) result.Row {
+		row := func(workload string, threads, samples int, params ...measured.Param) measured.Row {
 			n := float64(min(threads, cpus))
 			rate := n / (1 + law.sigma*(n-1) + law.kappa*n*(n-1))
 			row := Row(law.variant, workload, threads, 1, rate/float64(threads), params...)
@@ -48,11 +48,11 @@ func Machine(cpus int) *result.Run {
 					r.Store = append(r.Store, row(workload, n, 2), row(workload, 256, 2))
 				}
 			}
-			cases, modes := []result.Row{row("txn", n, 1)}, []string{"ballast"}
+			cases, modes := []measured.Row{row("txn", n, 1)}, []string{"ballast"}
 			if n == 1 || n == cpus {
 				modes = append(modes, "100", "off")
 				for _, active := range []string{"0", "16", "256", "4096"} {
-					cases = append(cases, row("txn-snapshot", n, 1, result.Param{Key: "active", Value: active}))
+					cases = append(cases, row("txn-snapshot", n, 1, measured.Param{Key: "active", Value: active}))
 				}
 			}
 			for _, c := range cases {

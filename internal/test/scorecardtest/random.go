@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // Random returns a concluded run without stored choices. It is a default run, a run of named workloads or a sweep. It
 // may have violations, exclusions, growth, missing cases, outliers, a damaged final and designs of a user.
 // finalists selects the variants of the final.
-func Random(seed uint64, finalists func(*result.Run) []string) *result.Run {
+func Random(seed uint64, finalists func(*measured.Run) []string) *measured.Run {
 	g := generator{Rand: rand.New(rand.NewPCG(seed, 116)), Run: Run(), speeds: map[string]float64{}}
-	g.Facts = result.RunFacts{Procs: 2, MarksLoad: g.chance(0.8)}
+	g.Facts = measured.RunFacts{Procs: 2, MarksLoad: g.chance(0.8)}
 	g.noise = []float64{0.01, 0.05, 0.25}[g.IntN(3)]
 	for _, d := range designs {
 		if g.chance(0.6) || len(g.variants) == 0 && d.Variant == "epoch" {
@@ -56,7 +56,7 @@ var designs = []evidence.Design{
 
 type generator struct {
 	*rand.Rand
-	*result.Run
+	*measured.Run
 	variants []string
 	speeds   map[string]float64
 	noise    float64
@@ -70,22 +70,22 @@ func (g *generator) add(d evidence.Design) {
 	}
 	g.Designs, g.variants = append(g.Designs, d), append(g.variants, d.Variant)
 	g.speeds[d.Variant] = []float64{1, 2, 2.04, 2.2, 5}[g.IntN(5)]
-	check := result.Check{Variant: d.Variant, Operations: 1000}
+	check := measured.Check{Variant: d.Variant, Operations: 1000}
 	if g.chance(0.1) {
 		check.Violation = "wrong"
 	}
 	g.Checks = append(g.Checks, check)
-	g.Endurance = append(g.Endurance, result.Endurance{Variant: d.Variant, Goroutines: 64, Planned: 5,
+	g.Endurance = append(g.Endurance, measured.Endurance{Variant: d.Variant, Goroutines: 64, Planned: 5,
 		Grows: g.chance(0.1)})
 }
 
 // rows returns the cases of some workloads. A variant skips those that it cannot run, and now and then another.
-func (g *generator) rows(variants []string, rounds int, threads []int, workloads ...string) (rows []result.Row) {
+func (g *generator) rows(variants []string, rounds int, threads []int, workloads ...string) (rows []measured.Row) {
 	for _, workload := range workloads {
 		name, setting, _ := strings.Cut(workload, "/")
-		var params []result.Param
+		var params []measured.Param
 		if key, value, ok := strings.Cut(setting, "="); ok {
-			params = []result.Param{{Key: key, Value: value}}
+			params = []measured.Param{{Key: key, Value: value}}
 		}
 		for _, n := range threads {
 			for _, variant := range variants {

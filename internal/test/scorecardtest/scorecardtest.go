@@ -8,8 +8,8 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // A Design is a variant and its exact speed in each setting.
@@ -46,20 +46,20 @@ func SessionsOnly(variant string) evidence.Design {
 }
 
 // Row returns a case in which the machine's speed changes from sample to sample.
-func Row(variant, workload string, threads, samples int, speed float64, params ...result.Param) result.Row {
-	row := result.Row{Variant: variant, Workload: workload, Params: params, Threads: threads, GC: "ballast"}
+func Row(variant, workload string, threads, samples int, speed float64, params ...measured.Param) measured.Row {
+	row := measured.Row{Variant: variant, Workload: workload, Params: params, Threads: threads, GC: "ballast"}
 	row.Facts.Kind = sample.Kind(workload)
 	for i := range samples {
-		row.Slices = append(row.Slices, result.Slice{
+		row.Slices = append(row.Slices, measured.Slice{
 			Ops: int64(threads), WorkerOps: slices.Repeat([]int64{1}, threads), Seconds: float64(1+i%3) / speed / 1e6,
-			Contamination: result.Contamination{CoRun: 1},
+			Contamination: measured.Contamination{CoRun: 1},
 		})
 	}
 	return row
 }
 
 // Run returns a complete run in which every design passes the check and is steady.
-func Run(designs ...Design) *result.Run {
+func Run(designs ...Design) *measured.Run {
 	r := sample.Run()
 	r.Scorecard, r.Concluded = true, true
 	for _, d := range designs {
@@ -69,16 +69,16 @@ func Run(designs ...Design) *result.Run {
 		}
 		r.Rows = append(r.Rows, Row(d.Name, "txn", 2, 13, d.Alone), trace)
 		for _, workers := range []int{2, 256} {
-			r.Store = append(r.Store, Row(d.Name, "tpc-b", workers, 9, d.Store, result.Param{Key: "rows", Value: "100000"}))
+			r.Store = append(r.Store, Row(d.Name, "tpc-b", workers, 9, d.Store, measured.Param{Key: "rows", Value: "100000"}))
 		}
-		r.Lengths = append(r.Lengths, Row(d.Name, "tpc-b", 2, 9, 1, result.Param{Key: "rows", Value: "100000"}, result.Param{Key: "ops", Value: "16"}))
-		r.Checks = append(r.Checks, result.Check{Variant: d.Name, Operations: 250_000})
-		e := result.Endurance{
+		r.Lengths = append(r.Lengths, Row(d.Name, "tpc-b", 2, 9, 1, measured.Param{Key: "rows", Value: "100000"}, measured.Param{Key: "ops", Value: "16"}))
+		r.Checks = append(r.Checks, measured.Check{Variant: d.Name, Operations: 250_000})
+		e := measured.Endurance{
 			Variant: d.Name, Goroutines: 64, Planned: 5, Seconds: 5, Transactions: 5e6, PeakHeap: 5 << 20,
-			Latency: result.Latency{Count: 5e6, Max: 1.3e9, Quantiles: []result.Quantile{{Q: 0.999, Nanoseconds: 12e3}}},
+			Latency: measured.Latency{Count: 5e6, Max: 1.3e9, Quantiles: []measured.Quantile{{Q: 0.999, Nanoseconds: 12e3}}},
 		}
 		for s := int64(1); s <= 5; s++ {
-			e.Intervals = append(e.Intervals, result.Interval{End: float64(s), Rate: 1e6 * d.Alone, Heap: s << 20, LagTransactions: s * 1e6, P999: 12e3, Max: 1.3e9})
+			e.Intervals = append(e.Intervals, measured.Interval{End: float64(s), Rate: 1e6 * d.Alone, Heap: s << 20, LagTransactions: s * 1e6, P999: 12e3, Max: 1.3e9})
 		}
 		r.Endurance = append(r.Endurance, e)
 	}

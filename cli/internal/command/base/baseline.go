@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 )
 
@@ -50,7 +50,7 @@ func findBaseline(name string, variants []string) (string, error) {
 }
 
 // SetBaseline applies a -baseline flag to stored runs, of which one at least must have that variant.
-func SetBaseline(name string, runs ...*result.Run) (err error) {
+func SetBaseline(name string, runs ...*measured.Run) (err error) {
 	var variants []string
 	for _, r := range runs {
 		r = r.Without(r.Failed())

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/verdict"
@@ -13,7 +13,7 @@ import (
 // Medians of ratios are not transitive: a is ahead of b over rwmutex, but behind it over b.
 func TestAnotherBaselineKeepsTheChoice(t *testing.T) {
 	r := scorecardtest.Run()
-	r.Stages = result.Stages{Facts: result.RunFacts{Named: true}}
+	r.Stages = measured.Stages{Facts: measured.RunFacts{Named: true}}
 	for i, speeds := range [][]float64{{0.5, 0.5, 0.5}, {1, 4, 7}, {2, 3, 9}} {
 		row := scorecardtest.Row([]string{"rwmutex", "a", "b"}[i], "txn", 2, 24, 1)
 		for k := range row.Slices {

@@ -13,6 +13,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )
 
@@ -92,10 +93,10 @@ func (c *managerCrash) leaveOutOfRun() (changed bool) {
 		if parameter.Base(d.Variant) != c.variant || d.Facts.Family == "" { // only a chosen variant has facts
 			continue
 		}
-		rec.Update(func(st *result.Stages) {
-			i := slices.IndexFunc(st.Checks, func(check result.Check) bool { return check.Variant == d.Variant })
+		rec.Update(func(st *measured.Stages) {
+			i := slices.IndexFunc(st.Checks, func(check measured.Check) bool { return check.Variant == d.Variant })
 			if i < 0 {
-				i, st.Checks = len(st.Checks), append(st.Checks, result.Check{Variant: d.Variant})
+				i, st.Checks = len(st.Checks), append(st.Checks, measured.Check{Variant: d.Variant})
 			}
 			check := &st.Checks[i]
 			changed = changed || !check.Blocked

@@ -7,6 +7,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 func TestCrashKeepsWhatWasKnown(t *testing.T) {
@@ -24,15 +25,15 @@ func TestCrashKeepsWhatWasKnown(t *testing.T) {
 	}
 
 	chosen := evidence.DesignFacts{Family: "chosen"}
-	rec, err := result.Create(t.TempDir(), result.Run{Started: time.Unix(1e9, 0), Designs: evidence.Designs{
+	rec, err := result.Create(t.TempDir(), measured.Run{Started: time.Unix(1e9, 0), Designs: evidence.Designs{
 		{Variant: "epoch", Facts: chosen}, {Variant: "mine"}, {Variant: "mine/n=1", Facts: chosen},
 		{Variant: "mine/n=2", Facts: chosen}, {Variant: "mine/n=3", Facts: chosen},
 	}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	rec.Update(func(st *result.Stages) {
-		st.Checks = []result.Check{{Variant: "epoch", Operations: 1}, {Variant: "mine/n=3", Violation: "earlier"}}
+	rec.Update(func(st *measured.Stages) {
+		st.Checks = []measured.Check{{Variant: "epoch", Operations: 1}, {Variant: "mine/n=3", Violation: "earlier"}}
 	})
 	if err := rec.Save(); err != nil {
 		t.Fatal(err)
@@ -44,7 +45,7 @@ func TestCrashKeepsWhatWasKnown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := []result.Check{
+	if want := []measured.Check{
 		{Variant: "epoch", Operations: 1}, {Variant: "mine/n=3", Violation: "earlier", Blocked: true},
 		{Variant: "mine/n=1", Violation: "loses a row", Blocked: true},
 		{Variant: "mine/n=2", Violation: "crashed at mine.go:7", Blocked: true},

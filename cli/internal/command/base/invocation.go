@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 )
 
@@ -29,6 +29,6 @@ type Invocation struct {
 // A SavedFile has the fields of a report.File, whose package needs the plot library.
 type SavedFile struct {
 	Path     string
-	Run      *result.Run
+	Run      *measured.Run
 	Evidence *evidence.File
 }

@@ -15,6 +15,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/variants"
 )
@@ -31,7 +32,7 @@ type System struct {
 	Sleep    func(time.Duration)
 	Measure  func(context.Context, harness.Config, *result.Recorder) (notes []string, err error)
 	Check    func(context.Context, check.Config) (*check.Report, error)
-	Endure   func(context.Context, endure.Config) (result.Endurance, error)
+	Endure   func(context.Context, endure.Config) (measured.Endurance, error)
 	Survey   func(context.Context, survey.Config) (*survey.Report, error)
 	Gate     func(context.Context, *gate.Config, *gate.State) error
 

@@ -11,13 +11,13 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/calllog"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/inspect"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/variants"
 )
@@ -37,7 +37,7 @@ func ValidateVariants(list []variants.Variant) error {
 				"and then any parameters such as /slots=16", v.Name)
 		case inspect.TunesBuiltIn(v.Name):
 			return fmt.Errorf("variant name %q is reserved for the built-in %s: choose another", v.Name, name)
-		case v.Name == result.Reference:
+		case v.Name == measured.Reference:
 			return fmt.Errorf("variant name %q is reserved for the reference measurements", v.Name)
 		case HasVariant(list[:i], v.Name):
 			return fmt.Errorf("variant %q is listed twice", v.Name)

@@ -10,11 +10,11 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/harness/result"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/inspect"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/variants"
 )
@@ -69,7 +69,7 @@ func (inv *Invocation) AddDesigns(ctx context.Context, m *build.Module, requests
 		})
 		switch {
 		case err != nil:
-		case HasVariant(inv.Variants, d.Variant) || d.Variant == result.Reference:
+		case HasVariant(inv.Variants, d.Variant) || d.Variant == measured.Reference:
 			err = fmt.Errorf("the variant name %q is taken: choose another with -with NAME=PACKAGE", d.Variant)
 		case !inspect.ValidName(d.Variant):
 			err = fmt.Errorf("%q cannot be a variant name: choose letters, digits, '-', '_' or '.' with -with NAME=PACKAGE", d.Variant)

@@ -20,6 +20,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 )
@@ -65,7 +66,7 @@ func System(midway func(context.Context)) base.System {
 			return host.Measure(ctx, cfg, rec)
 		},
 		WatchLoad: func() func() bool { return func() bool { return false } },
-		Endure: func(ctx context.Context, cfg endure.Config) (result.Endurance, error) {
+		Endure: func(ctx context.Context, cfg endure.Config) (measured.Endurance, error) {
 			midway(ctx)
 			cfg.CPUTime = nil // it depends on the load
 			return host.Endure(ctx, cfg)

@@ -19,6 +19,7 @@ import (
 	"xidlab/harness/stats"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
 )
 
@@ -28,7 +29,7 @@ func Command(inv *base.Invocation) *flagset.Command {
 	in := fs.String("in", "", "compare variants of the run in `FILE` (default: the newest under "+base.ResultsDir+")")
 	rows := fs.String("row", "", "only benchmark cases that match `REGEXP`, such as\n\tTxnSnapshot.*threads=2/pinned=true")
 	margin := fs.Float64("margin", 100*o.Margin, "treat differences up to `PERCENT` as equal")
-	fs.BoolVar(&o.Across, "across", false, "allow runs from different machines, and compare their ratios\n\tto "+result.Baseline)
+	fs.BoolVar(&o.Across, "across", false, "allow runs from different machines, and compare their ratios\n\tto "+measured.Baseline)
 	fs.BoolVar(&o.Disturbed, "disturbed", false, "include samples affected by external load; these do not measure\n\tcontention reliably")
 	asJSON := fs.Bool("json", false, "write JSON to the standard output instead of a table")
 	c := &flagset.Command{
@@ -148,8 +149,8 @@ func compareVariants(inv *base.Invocation, a, b, in string, o compare.Options) (
 			return none, fmt.Errorf("%s: %s; fix it, and measure again", in, violated(variant))
 		}
 	}
-	c, err := withStore(r, r, o, func(r *result.Run) []result.Row { return pairedRows(r, a, b) },
-		func(r, _ *result.Run) (*compare.Comparison, error) { return compare.Variants(r, a, b, o) })
+	c, err := withStore(r, r, o, func(r *measured.Run) []measured.Row { return pairedRows(r, a, b) },
+		func(r, _ *measured.Run) (*compare.Comparison, error) { return compare.Variants(r, a, b, o) })
 	if err != nil && !(slices.Contains(r.Variants(), a) && slices.Contains(r.Variants(), b)) {
 		return none, fmt.Errorf("%s (-in selects another run): %w", in, err)
 	} else if err != nil {

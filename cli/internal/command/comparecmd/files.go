@@ -10,6 +10,7 @@ import (
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
 )
 
@@ -28,7 +29,7 @@ func compareFiles(inv *base.Invocation, a, b string, o compare.Options) (none fi
 	switch {
 	case runA != nil && runB != nil:
 		c, err = compareRuns(saved.Judged(inv, runA, a), saved.Judged(inv, runB, b), o)
-		remedy = "-across compares ratios to " + result.Baseline + " only"
+		remedy = "-across compares ratios to " + measured.Baseline + " only"
 	case runA != nil || runB != nil:
 		err = fmt.Errorf("%s and %s: one is from xbench run, the other from go test; name two files of one kind", a, b)
 	case o.Across || o.Disturbed:
@@ -48,7 +49,7 @@ func compareFiles(inv *base.Invocation, a, b string, o compare.Options) (none fi
 
 // readMeasurements returns a run or the output of go test, according to the file's content.
 // It reads the file once, so that it may be a pipe.
-func readMeasurements(path string) (*result.Run, *compare.Output, error) {
+func readMeasurements(path string) (*measured.Run, *compare.Output, error) {
 	var besideErr error
 	ext := textfile.Ext(path)
 	if ext == ".bench" { // stands for the run in the .json file beside it, if there is one

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"xidlab/harness/compare"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	ranking "xidlab/internal/verdict"
 )
 
@@ -22,19 +22,19 @@ type finding struct {
 }
 
 // withStore compares two runs, and then the cases that ofStore selects from each.
-func withStore(a, b *result.Run, o compare.Options, ofStore func(*result.Run) []result.Row,
-	judge func(a, b *result.Run) (*compare.Comparison, error)) (finding, error) {
-	part := func(r *result.Run) *result.Run {
+func withStore(a, b *measured.Run, o compare.Options, ofStore func(*measured.Run) []measured.Row,
+	judge func(a, b *measured.Run) (*compare.Comparison, error)) (finding, error) {
+	part := func(r *measured.Run) *measured.Run {
 		store := r.StoreRun()
-		references := slices.DeleteFunc(slices.Clone(r.Rows), func(row result.Row) bool {
-			return row.Variant != result.Reference // these tell the machine's drift
+		references := slices.DeleteFunc(slices.Clone(r.Rows), func(row measured.Row) bool {
+			return row.Variant != measured.Reference // these tell the machine's drift
 		})
 		store.Rows = slices.Concat(ofStore(r), references)
 		return store
 	}
 	main, err := judge(a, b)
 	store, _ := judge(part(a), part(b)) // most runs have no store stage
-	selected := func(row *result.Row) bool { return o.Rows == nil || o.Rows.MatchString(row.Name()) }
+	selected := func(row *measured.Row) bool { return o.Rows == nil || o.Rows.MatchString(row.Name()) }
 	switch {
 	case errors.Is(err, compare.ErrNothing) && store != nil:
 		if !slices.ContainsFunc(append(a.Measured(), b.Measured()...), selected) {
@@ -48,11 +48,11 @@ func withStore(a, b *result.Run, o compare.Options, ofStore func(*result.Run) []
 }
 
 // compareRuns leaves out each variant that violated the contract. If -row selects one of its cases, that is a problem.
-func compareRuns(a, b *result.Run, o compare.Options) (finding, error) {
+func compareRuns(a, b *measured.Run, o compare.Options) (finding, error) {
 	var problems []string
-	for side, r := range []*result.Run{a, b} {
+	for side, r := range []*measured.Run{a, b} {
 		for _, variant := range r.Failed() {
-			if o.Rows == nil || slices.ContainsFunc(slices.Concat(r.Rows, r.Store), func(row result.Row) bool {
+			if o.Rows == nil || slices.ContainsFunc(slices.Concat(r.Rows, r.Store), func(row measured.Row) bool {
 				return row.Variant == variant && o.Rows.MatchString(row.Name())
 			}) {
 				problems = append(problems, "AB"[side:side+1]+": "+violated(variant))
@@ -61,10 +61,10 @@ func compareRuns(a, b *result.Run, o compare.Options) (finding, error) {
 	}
 	rows := latestRows
 	if o.Across { // ratios need paired rows
-		rows = func(r *result.Run) []result.Row { return r.Store }
+		rows = func(r *measured.Run) []measured.Row { return r.Store }
 	}
 	c, err := withStore(a.Without(a.Failed()), b.Without(b.Failed()), o, rows,
-		func(a, b *result.Run) (*compare.Comparison, error) { return compare.Runs(a, b, o) })
+		func(a, b *measured.Run) (*compare.Comparison, error) { return compare.Runs(a, b, o) })
 	if err == nil {
 		c.Problems = append(c.Problems, problems...)
 	} else if problems != nil {
@@ -79,7 +79,7 @@ func violated(variant string) string {
 
 // pairedRows returns the final if it has both variants, and else the first samples.
 // Only the rows of one stage are paired.
-func pairedRows(r *result.Run, a, b string) []result.Row {
+func pairedRows(r *measured.Run, a, b string) []measured.Row {
 	if finalists := ranking.FinalCases(r).Variants(); slices.Contains(finalists, a) && slices.Contains(finalists, b) {
 		return r.Final
 	}
@@ -87,10 +87,10 @@ func pairedRows(r *result.Run, a, b string) []result.Row {
 }
 
 // latestRows returns the rows of the store, with those of the final for the finalists.
-func latestRows(r *result.Run) []result.Row {
+func latestRows(r *measured.Run) []measured.Row {
 	rows := slices.Clone(r.Store)
 	for i := range rows {
-		if k := slices.IndexFunc(r.Final, func(row result.Row) bool { return row.Name() == rows[i].Name() }); k >= 0 {
+		if k := slices.IndexFunc(r.Final, func(row measured.Row) bool { return row.Name() == rows[i].Name() }); k >= 0 {
 			rows[i] = r.Final[k]
 		}
 	}

@@ -14,9 +14,9 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/fitness"
-	"xidlab/harness/result"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 )
 
 func Command(inv *base.Invocation) *flagset.Command {
@@ -105,7 +105,7 @@ func VersionCommand(inv *base.Invocation) *flagset.Command {
 		FlagSet:  flagset.New("version"),
 		Exec: flagset.NoArguments(func(context.Context) error {
 			_, err := fmt.Fprintf(inv.Out, "xbench %s, %s, result schema %d, release %s\n",
-				build.Version(), runtime.Version(), result.Schema, build.Release)
+				build.Version(), runtime.Version(), measured.Schema, build.Release)
 			return err
 		}),
 	}

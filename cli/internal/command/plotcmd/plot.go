@@ -19,6 +19,7 @@ import (
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"
 )
@@ -121,7 +122,7 @@ func kindHelp() string {
 }
 
 // drawAll draws all pictures of the files, and prints their tables.
-func drawAll(inv *base.Invocation, files []string, runs []*result.Run, dir string) error {
+func drawAll(inv *base.Invocation, files []string, runs []*measured.Run, dir string) error {
 	for i, r := range runs {
 		stem, err := baseIn(dir, files[i])
 		if err != nil {
@@ -153,7 +154,7 @@ func (f *plotFlags) extension() string {
 	return ext
 }
 
-func (f *plotFlags) writeTable(inv *base.Invocation, runs []*result.Run) error {
+func (f *plotFlags) writeTable(inv *base.Invocation, runs []*measured.Run) error {
 	if f.kinds != "" {
 		return exit.UsageError(fmt.Errorf("-o %s gets every case of the run: leave out -kind", f.out))
 	}
@@ -169,7 +170,7 @@ func (f *plotFlags) writeTable(inv *base.Invocation, runs []*result.Run) error {
 }
 
 // charts returns the plots of each run that -kind names. It fails unless all runs have them.
-func (f *plotFlags) charts(files []string, runs []*result.Run) (all [][]*plot.Chart, err error) {
+func (f *plotFlags) charts(files []string, runs []*measured.Run) (all [][]*plot.Chart, err error) {
 	for i, r := range runs {
 		charts, err := plot.Select(plot.Charts(r), flagset.Split(f.kinds)...)
 		if err != nil && f.selects() {
@@ -188,7 +189,7 @@ func (f *plotFlags) charts(files []string, runs []*result.Run) (all [][]*plot.Ch
 }
 
 // drawOne writes a single plot into the file of -o.
-func (f *plotFlags) drawOne(inv *base.Invocation, files []string, runs []*result.Run) error {
+func (f *plotFlags) drawOne(inv *base.Invocation, files []string, runs []*measured.Run) error {
 	all, err := f.charts(files, runs)
 	if err != nil {
 		return err
@@ -220,7 +221,7 @@ func (f *plotFlags) drawOne(inv *base.Invocation, files []string, runs []*result
 }
 
 // inHeadlineMode redraws c from the headline mode of r. A plot that needs another mode stays as it is.
-func (f *plotFlags) inHeadlineMode(r *result.Run, c *plot.Chart) *plot.Chart {
+func (f *plotFlags) inHeadlineMode(r *measured.Run, c *plot.Chart) *plot.Chart {
 	r, _ = onlyMode(r, headlineMode) // every run has it
 	if charts, _ := plot.Select(plot.Charts(r), flagset.Split(f.kinds)...); len(charts) == 1 {
 		return charts[0]
@@ -229,7 +230,7 @@ func (f *plotFlags) inHeadlineMode(r *result.Run, c *plot.Chart) *plot.Chart {
 }
 
 // drawSome draws the plots that -kind names into a folder.
-func (f *plotFlags) drawSome(inv *base.Invocation, files []string, runs []*result.Run) error {
+func (f *plotFlags) drawSome(inv *base.Invocation, files []string, runs []*measured.Run) error {
 	all, err := f.charts(files, runs)
 	if err != nil {
 		return err
@@ -259,7 +260,7 @@ func (f *plotFlags) writeAll(inv *base.Invocation, file string, charts []*plot.C
 }
 
 // load returns each run with the selections of -variant and -mode.
-func (f *plotFlags) load(inv *base.Invocation, files []string) (runs []*result.Run, err error) {
+func (f *plotFlags) load(inv *base.Invocation, files []string) (runs []*measured.Run, err error) {
 	for _, file := range files {
 		r, err := result.Load(file)
 		if err != nil {

@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/verdict"
 )
@@ -16,13 +16,13 @@ import (
 const headlineMode = "headline"
 
 // stagesOf returns the lists of cases in r.
-func stagesOf(r *result.Run) []*[]result.Row {
-	return []*[]result.Row{&r.Rows, &r.Store, &r.Lengths, &r.Curve, &r.Work, &r.Final, &r.Clients}
+func stagesOf(r *measured.Run) []*[]measured.Row {
+	return []*[]measured.Row{&r.Rows, &r.Store, &r.Lengths, &r.Curve, &r.Work, &r.Final, &r.Clients}
 }
 
 // onlyVariants marks the variants of r that a -variant flag selects. A name that r has only with parameters
 // selects all of those.
-func onlyVariants(r *result.Run, list string) (*result.Run, error) {
+func onlyVariants(r *measured.Run, list string) (*measured.Run, error) {
 	if list == "" {
 		return r, nil
 	}
@@ -52,7 +52,7 @@ func selectedNames(list string, all []string) (shown []string, err error) {
 
 // onlyMode keeps one mode in each stage of r. It is the one with the highest rank among those that have all words
 // of the -mode flag, such as "pinned/gc=off".
-func onlyMode(r *result.Run, mode string) (*result.Run, error) {
+func onlyMode(r *measured.Run, mode string) (*measured.Run, error) {
 	if mode == "" {
 		return r, nil
 	}
@@ -64,8 +64,8 @@ func onlyMode(r *result.Run, mode string) (*result.Run, error) {
 		part.Choices = nil // they rest on other samples
 	}
 	for _, rows := range stagesOf(&part) {
-		var best *result.Row
-		for _, row := range (&result.Run{Rows: *rows}).Measured() {
+		var best *measured.Row
+		for _, row := range (&measured.Run{Rows: *rows}).Measured() {
 			if name := strings.Replace(row.Mode(), ", gc ", "/gc=", 1); !slices.Contains(known, name) {
 				known = append(known, name)
 			}
@@ -74,8 +74,8 @@ func onlyMode(r *result.Run, mode string) (*result.Run, error) {
 				best, found = row, true
 			}
 		}
-		*rows = slices.DeleteFunc(slices.Clone(*rows), func(row result.Row) bool {
-			return row.Variant != result.Reference && (best == nil || row.Mode() != best.Mode())
+		*rows = slices.DeleteFunc(slices.Clone(*rows), func(row measured.Row) bool {
+			return row.Variant != measured.Reference && (best == nil || row.Mode() != best.Mode())
 		})
 	}
 	if !found {

@@ -20,6 +20,7 @@ import (
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // validate judges the model on the published measurements, and on the file if there is one.
@@ -91,7 +92,7 @@ func validateRun(ctx context.Context, inv *base.Invocation, f *predictFlags, s p
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
-	f.Work = slices.ContainsFunc(run.Rows, func(row result.Row) bool {
+	f.Work = slices.ContainsFunc(run.Rows, func(row measured.Row) bool {
 		mixes, err := workload.Find(row.FullName())
 		return err == nil && mixes[0].Work() > 0
 	})

@@ -11,7 +11,7 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/predict"
 	"xidlab/harness/measure/workloads"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 )
 
@@ -20,9 +20,9 @@ func TestValidateTellsTheSimulatorOfWork(t *testing.T) {
 	for c, want := range map[[2]string]bool{
 		{workloads.Guarded, "20us"}: true, {workloads.Guarded, "0"}: false, {"ycsb-a", "20us"}: false,
 	} {
-		row := result.Row{Variant: "epoch", Workload: c[0], Params: []result.Param{{Key: "work", Value: c[1]}},
-			Threads: 1, Slices: []result.Slice{{Ops: 1, Seconds: 1, WorkerOps: []int64{1}}}}
-		data, err := json.Marshal(&result.Run{Schema: result.Schema, Rows: []result.Row{row}})
+		row := measured.Row{Variant: "epoch", Workload: c[0], Params: []measured.Param{{Key: "work", Value: c[1]}},
+			Threads: 1, Slices: []measured.Slice{{Ops: 1, Seconds: 1, WorkerOps: []int64{1}}}}
+		data, err := json.Marshal(&measured.Run{Schema: measured.Schema, Rows: []measured.Row{row}})
 		if err != nil {
 			t.Fatal(err)
 		}

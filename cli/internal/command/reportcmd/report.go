@@ -15,9 +15,9 @@ import (
 	"xidlab/cli/internal/command/saved"
 	"xidlab/harness/evidence"
 	"xidlab/harness/report"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 )
 
 // paperDir is where the results behind the paper lie.
@@ -66,7 +66,7 @@ EXIT CODES
 		if err != nil {
 			return exit.UsageError(err)
 		}
-		var runs []*result.Run
+		var runs []*measured.Run
 		var designs evidence.Designs
 		for _, f := range files {
 			if f.Run != nil {

@@ -7,8 +7,8 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 )
 
@@ -125,7 +125,7 @@ func (p *runPlan) sampling() (d time.Duration) {
 }
 
 // expected adds up the times of the stages. A stage exceeds its budget if its fewest samples take longer.
-func (p *runPlan) expected(r *result.Run) time.Duration {
+func (p *runPlan) expected(r *measured.Run) time.Duration {
 	d := max(p.workloads.Budget, harness.LeastBudget(*p.workloads)+p.unbudgeted(p.workloads))
 	for _, cfg := range p.onStore {
 		if cfg == p.final {

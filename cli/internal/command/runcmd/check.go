@@ -9,8 +9,8 @@ import (
 	"xidlab/cli/internal/render"
 	"xidlab/harness/check"
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 )
 
@@ -48,14 +48,14 @@ func (s *stagedRun) check(ctx context.Context) error {
 // enter adds the check of one variant to the run, unless an error has ended it without a finding.
 func (s *stagedRun) enter(r *check.Report, err error) {
 	e, o := r.Evidence.Subjects[0], r.Outcomes[0]
-	c := result.Check{Variant: e.Subject, Operations: e.Operations, Vacuous: e.Idle && (o.Violation == "" || e.Recordings > 0),
+	c := measured.Check{Variant: e.Subject, Operations: e.Operations, Vacuous: e.Idle && (o.Violation == "" || e.Recordings > 0),
 		Workers: e.Workers, Readers: e.Readers, ReaderAge: e.ReaderAge, Ages: e.Ages,
 		Violation: o.Violation, Blocked: o.Blocked}
 	if e.Conformance != nil {
 		c.Conformance = e.Conformance.Passed
 	}
 	if err == nil || c.Violation != "" {
-		s.rec.Update(func(st *result.Stages) { st.Checks = append(st.Checks, c) })
+		s.rec.Update(func(st *measured.Stages) { st.Checks = append(st.Checks, c) })
 	}
 	for _, warning := range o.Warnings {
 		s.rec.Caveat(warning + ".")

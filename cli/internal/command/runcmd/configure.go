@@ -14,9 +14,9 @@ import (
 	"xidlab/harness/check"
 	"xidlab/harness/costs"
 	"xidlab/harness/measure/workloads"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/variants"
 )
@@ -53,7 +53,7 @@ const (
 )
 
 // configure resolves the flags into a plan. begun is the interrupted run to continue, or an empty one.
-func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *result.Run) (plan *runPlan, err error) {
+func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *measured.Run) (plan *runPlan, err error) {
 	var notes []string
 	if f.duration <= 0 {
 		return nil, exit.UsageError(fmt.Errorf("-duration %v measures nothing: give a positive one, such as -duration 30s", f.duration))
@@ -93,7 +93,9 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		baseline = chosen[i].Name // its author asks what another design would gain
 	}
 	if f.costs {
-		cfg.Loads = costs.Loads()
+		if cfg.Loads, err = workloads.Loads(workloads.Run, costs.Workloads(), "", workloads.PaceMax); err != nil {
+			return nil, err
+		}
 	} else if cfg.Loads, err = workloads.Loads(workloads.Run, flagset.Split(f.workload), f.trace, f.pace); err != nil {
 		return nil, exit.UsageError(err)
 	}
@@ -216,7 +218,7 @@ func chosenModes(f *runFlags, pinned flagset.Pinned, responses bool) (modes []ha
 
 // planStages completes cfg. A run that selects its workloads gets only the check, unless a flag
 // asks for more.
-func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, m machine, begun *result.Run) (*runPlan, error) {
+func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, m machine, begun *measured.Run) (*runPlan, error) {
 	full := f.workload == "" && f.trace == "" && !f.costs && !cfg.Paced
 	p := &runPlan{variants: chosen, workloads: cfg, check: runCheck, machine: m, endurance: m.endurance(f, begun)}
 	if f.quick {

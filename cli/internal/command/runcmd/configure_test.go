@@ -24,6 +24,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
@@ -41,10 +42,10 @@ func machineOf(cpus, siblings int) (top pin.Topology) {
 
 func planOn(t *testing.T, top pin.Topology, f *runFlags) *runPlan {
 	t.Helper()
-	return planAfter(t, top, f, new(result.Run))
+	return planAfter(t, top, f, new(measured.Run))
 }
 
-func planAfter(t *testing.T, top pin.Topology, f *runFlags, begun *result.Run) *runPlan {
+func planAfter(t *testing.T, top pin.Topology, f *runFlags, begun *measured.Run) *runPlan {
 	t.Helper()
 	inv := commandtest.Invocation(io.Discard, io.Discard)
 	inv.Variants = slices.Concat(variants.All[:9], variants.SessionsOnly[:3]) // the expected times are for twelve
@@ -59,7 +60,7 @@ func planAfter(t *testing.T, top pin.Topology, f *runFlags, begun *result.Run) *
 // exceeds the budget if the fewest samples do not fit in it.
 func scheduled(t *testing.T, cfg harness.Config) (left time.Duration) {
 	t.Helper()
-	rec, err := result.Create(t.TempDir(), result.Run{})
+	rec, err := result.Create(t.TempDir(), measured.Run{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,11 +84,11 @@ func TestDefaultRunHasRoomForAllVariants(t *testing.T) {
 	inv.Variants = base.OwnVariants
 	for _, cpus := range []int{2, 64} {
 		f, _ := newRunFlags()
-		plan, err := configure(inv, f, machineOf(cpus, 1), new(result.Run))
+		plan, err := configure(inv, f, machineOf(cpus, 1), new(measured.Run))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if d := plan.expected(new(result.Run)); d > 5*time.Minute || plan.onStore[workStage] == nil {
+		if d := plan.expected(new(measured.Run)); d > 5*time.Minute || plan.onStore[workStage] == nil {
 			t.Errorf("%d CPUs: %d variants take %v, or lose the curve over work: shorten a stage in budget.go",
 				cpus, len(plan.variants), d)
 		}
@@ -133,7 +134,7 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 			if fewer := cfg.MinRounds > 0 && cfg.MinRounds < 6; fewer && c.cpus <= 64 || !cfg.Strict {
 				t.Errorf("the headline mode gets %d samples (at every thread count: %v)", cfg.MinRounds, cfg.Strict)
 			}
-			announced := plan.expected(&result.Run{})
+			announced := plan.expected(&measured.Run{})
 			total := samples + time.Duration(len(plan.variants))*(runCheck+endurance)
 			if total >= 280*time.Second || total.Round(time.Second) != announced {
 				t.Errorf("the run takes %v and announces %v; want five minutes with the plots", total, announced)
@@ -186,15 +187,15 @@ func TestFlagsOnABigMachine(t *testing.T) {
 }
 
 func TestResumeKeepsTheGoroutines(t *testing.T) {
-	rec, err := result.Create(t.TempDir(), result.Run{Command: []string{"xbench", "run"}})
+	rec, err := result.Create(t.TempDir(), measured.Run{Command: []string{"xbench", "run"}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := rec.Put(result.Row{Workload: "txn", Variant: "epoch", Threads: 16}); err != nil {
+	if err := rec.Put(measured.Row{Workload: "txn", Variant: "epoch", Threads: 16}); err != nil {
 		t.Fatal(err)
 	}
-	rec.Update(func(st *result.Stages) {
-		st.Endurance = []result.Endurance{{Variant: "epoch", Goroutines: 64, Planned: 5}}
+	rec.Update(func(st *measured.Stages) {
+		st.Endurance = []measured.Endurance{{Variant: "epoch", Goroutines: 64, Planned: 5}}
 	})
 	if err := rec.Save(); err != nil {
 		t.Fatal(err)
@@ -230,7 +231,7 @@ func TestStagesByFlags(t *testing.T) {
 			t.Fatal(err)
 		}
 		inv := commandtest.Invocation(io.Discard, io.Discard)
-		p, err := configure(inv, f, inv.Topology(), new(result.Run))
+		p, err := configure(inv, f, inv.Topology(), new(measured.Run))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -259,7 +260,7 @@ func TestConfigure(t *testing.T) {
 	}
 	inv := commandtest.Invocation(nil, io.Discard)
 	configured := func(f *runFlags, top pin.Topology) (*harness.Config, []string, error) {
-		plan, err := configure(inv, f, top, new(result.Run))
+		plan, err := configure(inv, f, top, new(measured.Run))
 		if err != nil {
 			return nil, nil, err
 		}
@@ -320,7 +321,7 @@ func TestConfigure(t *testing.T) {
 	if err != nil || len(cfg.Modes) != 1 || cfg.Modes[0].Pinned || len(notes) != 1 || !strings.Contains(notes[0], "everything is measured unpinned") {
 		t.Errorf("%v: modes %v, notes %q; want unpinned, and a note", err, cfg, notes)
 	}
-	if _, err = configure(inv, f(func(f *runFlags) { f.pinned = flagset.PinnedTrue }), far, new(result.Run)); exit.Code(err) != exit.Environment {
+	if _, err = configure(inv, f(func(f *runFlags) { f.pinned = flagset.PinnedTrue }), far, new(measured.Run)); exit.Code(err) != exit.Environment {
 		t.Errorf("a pin that was asked for is refused with %v", err)
 	}
 }
@@ -352,11 +353,11 @@ func TestOwnMixHasNoFinal(t *testing.T) {
 
 func TestRunFactsByFlags(t *testing.T) {
 	const trace = "-trace ../../../../harness/trace/testdata/pgbench-mixed.trace"
-	for args, want := range map[string]result.RunFacts{
+	for args, want := range map[string]measured.RunFacts{
 		"": {}, "-workload txn": {Named: true}, trace: {Named: true}, "-pace 1x": {Paced: true}, "-costs": {Costs: true},
 		"-variant epoch": {OwnVariants: true},
 	} {
-		p := planOf(t, args, new(result.Run))
+		p := planOf(t, args, new(measured.Run))
 		want.Procs, want.MarksLoad, want.CountsLag, want.Duration = 2, true, true, max(p.sampling().Seconds(), 1)
 		if p.facts.Builds = nil; !reflect.DeepEqual(p.facts, want) {
 			t.Errorf("%q: %+v, want %+v", args, p.facts, want)
@@ -373,7 +374,7 @@ func TestADesignWithoutGuardsLeavesTheFinal(t *testing.T) {
 		inv := commandtest.Invocation(io.Discard, io.Discard)
 		inv.Variants = append(slices.Clone(variants.All[:c.others]), mine)
 		f, _ := newRunFlags()
-		plan, err := configure(inv, f, machineOf(2, 1), new(result.Run))
+		plan, err := configure(inv, f, machineOf(2, 1), new(measured.Run))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -392,7 +393,7 @@ func TestMemoryCapReachesTheSamples(t *testing.T) {
 	if cfg := plan.workloads; cfg.MemoryCap != 300<<20 || len(cfg.Modes) != 1 || cfg.Modes[0].GC != harness.GCBallast {
 		t.Errorf("a cap of %d bytes in the modes %v", cfg.MemoryCap, cfg.Modes)
 	}
-	if d := plan.expected(new(result.Run)); d < 2*time.Minute {
+	if d := plan.expected(new(measured.Run)); d < 2*time.Minute {
 		t.Errorf("six samples of 10 s at two thread counts are announced as %v", d)
 	}
 }
@@ -408,7 +409,7 @@ func TestHoldNamesADesignWithoutAList(t *testing.T) {
 		if err := fs.Parse([]string{"-workload", c.workload}); err != nil {
 			t.Fatal(err)
 		}
-		plan, err := configure(inv, f, machineOf(2, 1), new(result.Run))
+		plan, err := configure(inv, f, machineOf(2, 1), new(measured.Run))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,6 +14,7 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -74,7 +75,7 @@ func TestWhatHasACurve(t *testing.T) {
 }
 
 func TestLateFinalKeepsItsReserve(t *testing.T) {
-	rec, err := result.Create(t.TempDir(), result.Run{})
+	rec, err := result.Create(t.TempDir(), measured.Run{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,20 +9,20 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
 	"xidlab/harness/evidence"
-	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/build"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/variants"
 )
 
 // runFacts returns the facts of a new run, or adds this build to those of a run that has begun.
-func runFacts(f *runFlags, p *runPlan, begun *result.Run) result.RunFacts {
+func runFacts(f *runFlags, p *runPlan, begun *measured.Run) measured.RunFacts {
 	facts := begun.Facts
 	if len(begun.Rows) == 0 {
-		facts = result.RunFacts{
+		facts = measured.RunFacts{
 			Named: f.workload != "" || f.trace != "", Paced: p.workloads.Paced, Costs: f.costs, MarksLoad: true,
 			CountsLag: true, Duration: p.sampling().Seconds(), Swept: sweptKeys(p.workloads.Loads),
 			Procs: p.machine.procs, OwnVariants: f.variant != "",

@@ -15,6 +15,7 @@ import (
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
+	"xidlab/internal/measured"
 )
 
 // runFlags are the flags of xbench run, as typed. Only [configure] and its helpers read them.
@@ -46,7 +47,7 @@ func newRunFlags() (*runFlags, *flag.FlagSet) {
 	fs.BoolVar(&f.costs, "costs", false, "check single operations of "+strings.Join(costs.Variants(), ", ")+"\n\tagainst their performance targets; -variant shows others")
 	fs.BoolVar(&f.explain, "explain", false, "record and print the variants' internal counters, such as retries")
 	flagset.List(fs, &f.variant, "variant", "only these variants, `NAME,...` (see xbench list)")
-	base.DefineBaseline(fs, &f.baseline, "your xid engine, "+result.Baseline+" or the first")
+	base.DefineBaseline(fs, &f.baseline, "your xid engine, "+measured.Baseline+" or the first")
 	flagset.List(fs, &f.workload, "workload", "only these workloads, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` (see xbench import) instead of the\n\tdefault workloads")
 	fs.StringVar(&f.pace, "pace", workloads.PaceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")

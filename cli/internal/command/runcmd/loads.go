@@ -7,20 +7,20 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/measure/workloads"
-	"xidlab/harness/result"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 )
 
 func needsOnlySessions(l workload.Load) bool {
 	kind := workloads.Facts(l).Kind
-	return kind != result.KindCalls && kind != result.KindLevels
+	return kind != measured.KindCalls && kind != measured.KindLevels
 }
 
 func onStore(l workload.Load) bool { return workloads.Facts(l).Kind.OnStore() }
 
-func yields(l workload.Load) bool { return workloads.Facts(l).Kind == result.KindStore }
+func yields(l workload.Load) bool { return workloads.Facts(l).Kind == measured.KindStore }
 
 // holdsReader reports whether l keeps a reader open for a whole sample.
 func holdsReader(l workload.Load) bool {
@@ -47,7 +47,7 @@ func addReducedTraces(cfg *harness.Config, chosen []variants.Variant) (caveats [
 			caveats = append(caveats, reduced.Name()+" has no savepoints or SSI for any variant.")
 		}
 	}
-	cfg.Facts = func(l workload.Load) result.RowFacts {
+	cfg.Facts = func(l workload.Load) measured.RowFacts {
 		facts := workloads.Facts(l)
 		facts.Reduces = reduces[l.Name()]
 		return facts
@@ -63,7 +63,7 @@ func (sharedSetup) Reusable() {}
 // favourScorecard adds the scorecard's further workloads, and gives its cases most of the samples.
 // It plans no time for the plain calls of the variants with only sessions.
 func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick bool) {
-	kinds := map[string]result.Kind{}
+	kinds := map[string]measured.Kind{}
 	for _, e := range workloads.All() {
 		if kinds[e.Name] = e.Kind; e.Name == workloads.OldRows {
 			cfg.HeadlineLoads = append(cfg.HeadlineLoads, sharedSetup{e.Load.(*workload.Mix)})
@@ -89,7 +89,7 @@ func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick
 			return traceWeight - 1 // the full trace has the rest
 		case load == ranked && !quick:
 			return traceWeight
-		case kinds[load] == result.KindSessions && !quick:
+		case kinds[load] == measured.KindSessions && !quick:
 			return sessionWeight
 		}
 		return 1

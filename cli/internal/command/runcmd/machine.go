@@ -9,8 +9,8 @@ import (
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
 	"xidlab/harness"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -55,7 +55,7 @@ func (m machine) usualGoroutines() int {
 
 // endurance sizes the endurance run. A memory limit first lowers the number of goroutines, because a correct
 // manager then needs less. Only after that does it lower the cap for each goroutine.
-func (m machine) endurance(f *runFlags, begun *result.Run) endure.Config {
+func (m machine) endurance(f *runFlags, begun *measured.Run) endure.Config {
 	cfg, room := endure.Config{Length: endurance, Goroutines: m.usualGoroutines()}, m.limits.Memory/memoryPerCap
 	switch {
 	case len(begun.Endurance) > 0: // all variants get the same, even if the limits have changed

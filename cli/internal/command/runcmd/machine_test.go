@@ -8,7 +8,7 @@ import (
 
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/limits"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -20,7 +20,7 @@ func planWithin(t *testing.T, top pin.Topology, l limits.Limits, args string) *r
 	}
 	inv := commandtest.Invocation(io.Discard, io.Discard)
 	inv.Limits = func() limits.Limits { return l }
-	p, err := configure(inv, f, top, new(result.Run))
+	p, err := configure(inv, f, top, new(measured.Run))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,8 +8,8 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/limits"
 	"xidlab/core"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
@@ -44,7 +44,7 @@ func TestTablesFitTheMemoryLimit(t *testing.T) {
 		inv := commandtest.Invocation(io.Discard, io.Discard)
 		inv.Variants = append([]variants.Variant{bare}, inv.Variants...)
 		inv.Limits = func() limits.Limits { return limits.Limits{Memory: c.mib << 20} }
-		p, err := configure(inv, f, inv.Topology(), new(result.Run))
+		p, err := configure(inv, f, inv.Topology(), new(measured.Run))
 		if err != nil {
 			if c.refusal == "" || exit.Code(err) != exit.Environment || !strings.Contains(err.Error(), c.refusal) {
 				t.Errorf("%s: exit code %d and %q, want the refusal %q", c.args, exit.Code(err), err, c.refusal)

@@ -17,6 +17,7 @@ import (
 	"xidlab/harness/summary"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/measured"
 	"xidlab/internal/scorecard"
 	"xidlab/internal/verdict"
 )
@@ -63,7 +64,7 @@ func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw boo
 }
 
 // writeDrawings writes the plots and the report, and returns the lines that name them.
-func writeDrawings(page *report.Report, r *result.Run, stem string) (paths string, err error) {
+func writeDrawings(page *report.Report, r *measured.Run, stem string) (paths string, err error) {
 	charts := plot.Charts(r)
 	plots, plotErr := plot.Write(charts, stem)
 	err = base.WriteFile(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) })
@@ -89,7 +90,7 @@ func mainPlot(charts []*plot.Chart) *plot.Chart {
 }
 
 // printRun prints what the plan asks for. The verdict comes first.
-func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []string) (err error) {
+func printRun(inv *base.Invocation, plan *runPlan, r *measured.Run, answer []string) (err error) {
 	out := plan.output
 	if out.json {
 		fmt.Fprint(inv.Log, plan.skippedUsers(r))
@@ -111,11 +112,11 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 	switch {
 	case out.json:
 		return inv.JsonEncoder().Encode(struct {
-			*result.Run
-			Costs          []costs.Line     `json:"costs,omitempty"`
-			Scaling        []result.Scaling `json:"scaling,omitempty"`
-			Warnings       []string         `json:"warnings,omitempty"`
-			Recommendation []string         `json:"recommendation,omitempty"`
+			*measured.Run
+			Costs          []costs.Line       `json:"costs,omitempty"`
+			Scaling        []measured.Scaling `json:"scaling,omitempty"`
+			Warnings       []string           `json:"warnings,omitempty"`
+			Recommendation []string           `json:"recommendation,omitempty"`
 		}{r, lines, r.Scalings(), result.Warnings(r), answer})
 	case out.costs != nil:
 		err = costs.Write(inv.Out, r, lines)
@@ -129,7 +130,7 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 	default:
 		err = render.Responses(inv.Out, cmp.Or(timed, sound))
 	}
-	for _, stage := range result.StoreStages() {
+	for _, stage := range measured.StoreStages() {
 		if err == nil && stage.Responses && (out.details || plan.workloads.Rates != nil) {
 			err = render.Responses(inv.Out, stage.Of(sound))
 		}
@@ -147,7 +148,7 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer []strin
 }
 
 // verdictsResponses returns the cases of the headline mode that have response times, or nil if there are none.
-func verdictsResponses(r *result.Run) *result.Run {
+func verdictsResponses(r *measured.Run) *measured.Run {
 	part := *r
 	part.Rows = nil
 	for _, row := range r.Headline() {
@@ -163,7 +164,7 @@ func verdictsResponses(r *result.Run) *result.Run {
 
 // conclusion returns the verdict. The matrix of speed-ups follows if the user has named cases that the short table does
 // not show. It stands for that table if the run has no ranking.
-func conclusion(card *verdict.Verdict, r *result.Run, answer []string, details bool, width int) (text string) {
+func conclusion(card *verdict.Verdict, r *measured.Run, answer []string, details bool, width int) (text string) {
 	s := summary.New(r)
 	if card == nil {
 		for _, paragraph := range answer {
@@ -183,7 +184,7 @@ func conclusion(card *verdict.Verdict, r *result.Run, answer []string, details b
 	return text
 }
 
-func checkNotes(r *result.Run) (text string) {
+func checkNotes(r *measured.Run) (text string) {
 	for _, note := range scorecard.CheckNotes(r.Checks) {
 		text += format.Paragraph("", 2, note)
 	}
@@ -191,11 +192,11 @@ func checkNotes(r *result.Run) (text string) {
 }
 
 // matrices returns the speed-ups on the workloads, and in each stage on the store.
-func matrices(r *result.Run) (text string) {
+func matrices(r *measured.Run) (text string) {
 	if s := summary.New(r); s != nil {
 		text += "\n" + s.Text()
 	}
-	for _, stage := range result.StoreStages() {
+	for _, stage := range measured.StoreStages() {
 		if s := summary.New(stage.Of(r)); s != nil && !stage.Responses && stage.Name != curveStage {
 			text += "\nTHE " + strings.ToUpper(stage.Title) + "\n" + s.Text()
 		}

@@ -8,7 +8,7 @@ import (
 	"xidlab/cli/internal/endure"
 	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/variants"
 )
@@ -22,7 +22,7 @@ type runPlan struct {
 	recording func(pin.Topology) (check.Config, error) // calibrates the clocks for the check
 	endurance endure.Config                            // a Length of 0 skips the stage
 	workloads *harness.Config
-	onStore   map[string]*harness.Config // by the names of result.StoreStages; a skipped stage has no entry
+	onStore   map[string]*harness.Config // by the names of measured.StoreStages; a skipped stage has no entry
 	scorecard bool
 	output    runOutput
 	machine   machine
@@ -31,7 +31,7 @@ type runPlan struct {
 	store, clients, final *harness.Config // these entries of onStore, or nil
 	reserved              time.Duration   // the final gets this time, even if the other stages are late
 
-	facts result.RunFacts
+	facts measured.RunFacts
 }
 
 // A runOutput says where the results of a run go, and how they are shown.
@@ -50,15 +50,15 @@ func (p *runPlan) checkBudget(v variants.Variant) time.Duration {
 }
 
 // toCheck returns the variants whose check r still lacks.
-func (p *runPlan) toCheck(r *result.Run) []variants.Variant {
+func (p *runPlan) toCheck(r *measured.Run) []variants.Variant {
 	return slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
-		return p.check == 0 || slices.ContainsFunc(r.Checks, func(c result.Check) bool { return c.Variant == v.Name })
+		return p.check == 0 || slices.ContainsFunc(r.Checks, func(c measured.Check) bool { return c.Variant == v.Name })
 	})
 }
 
 // toEndure returns the variants without a violation whose endurance run r still lacks.
-func (p *runPlan) toEndure(r *result.Run) []variants.Variant {
+func (p *runPlan) toEndure(r *measured.Run) []variants.Variant {
 	return slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
-		return p.endurance.Length == 0 || violates(r, v.Name) || slices.ContainsFunc(r.Endurance, func(e result.Endurance) bool { return e.Variant == v.Name })
+		return p.endurance.Length == 0 || violates(r, v.Name) || slices.ContainsFunc(r.Endurance, func(e measured.Endurance) bool { return e.Variant == v.Name })
 	})
 }

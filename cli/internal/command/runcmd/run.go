@@ -18,6 +18,7 @@ import (
 	"xidlab/internal/format"
 	"xidlab/internal/inspect"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
 
@@ -69,7 +70,7 @@ EXIT CODES
 		},
 		Exec: flagset.NoArguments(func(ctx context.Context) error {
 			var rec *result.Recorder
-			begun := new(result.Run)
+			begun := new(measured.Run)
 			if f.resume != "" {
 				var err error
 				if rec, f, err = resumed(f); err != nil {
@@ -99,9 +100,9 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 	top, leave := inv.Enter(top, plan.machine.cpus, plan.machine.procs)
 	defer leave()
 	if rec == nil {
-		rec, err = result.Create(out.dir, result.Run{
+		rec, err = result.Create(out.dir, measured.Run{
 			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.Args...), Seed: cfg.Seed,
-			Started: started, Env: env, Designs: designsOf(inv, plan.variants), Stages: result.Stages{Facts: plan.facts},
+			Started: started, Env: env, Designs: designsOf(inv, plan.variants), Stages: measured.Stages{Facts: plan.facts},
 		})
 		if err != nil {
 			return exit.EnvironmentError(err)

@@ -22,6 +22,7 @@ import (
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/verdict"
 	"xidlab/variants"
@@ -40,12 +41,12 @@ type stagedRun struct {
 // judge records which variants the saved checks exclude.
 func (s *stagedRun) judge() {
 	facts := saved.Judged(s.Invocation, s.rec.Run(), s.rec.JSONPath()).Facts
-	s.rec.Update(func(st *result.Stages) { st.Facts = facts })
+	s.rec.Update(func(st *measured.Stages) { st.Facts = facts })
 }
 
 // all returns an error that wraps exit.ErrBroken if any variant violated the contract.
 func (s *stagedRun) all(ctx context.Context) error {
-	s.rec.Update(func(st *result.Stages) {
+	s.rec.Update(func(st *measured.Stages) {
 		st.Scorecard, st.Concluded = s.plan.scorecard, false
 		st.Facts, st.Choices = s.plan.facts, nil
 	})
@@ -66,11 +67,11 @@ func (s *stagedRun) all(ctx context.Context) error {
 		err = s.sampleAll(ctx)
 	}
 	if s.judge(); err == nil {
-		s.rec.Update(func(st *result.Stages) { st.Concluded = true })
+		s.rec.Update(func(st *measured.Stages) { st.Concluded = true })
 		r := s.rec.Run()
 		r.Partial = len(r.Failures) > 0 // as it is about to be saved
 		if v := verdict.Decide(r); v != nil {
-			s.rec.Update(func(st *result.Stages) { st.Choices = v.Choices })
+			s.rec.Update(func(st *measured.Stages) { st.Choices = v.Choices })
 		}
 		if r.Partial {
 			err = s.rec.Save()
@@ -85,7 +86,7 @@ func (s *stagedRun) all(ctx context.Context) error {
 }
 
 // violationsOf names the first violation of each variant.
-func violationsOf(r *result.Run) error {
+func violationsOf(r *measured.Run) error {
 	var seen, texts []string
 	for _, v := range verdict.Violations(r) {
 		if !slices.Contains(seen, v.Variant) {
@@ -103,7 +104,7 @@ func violationsOf(r *result.Run) error {
 func (s *stagedRun) watched(measure func()) {
 	busy := s.WatchLoad()
 	measure()
-	s.rec.Update(func(st *result.Stages) { st.Busy = st.Busy || busy() })
+	s.rec.Update(func(st *measured.Stages) { st.Busy = st.Busy || busy() })
 }
 
 func (s *stagedRun) endureAll(ctx context.Context) error {
@@ -125,10 +126,10 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 		}
 		part := show.Part(i, len(pending), cfg.Length)
 		cfg.Name, cfg.New, cfg.Progress = v.Name, v.New, func(done float64) { part(done, v.Name) }
-		var e result.Endurance
+		var e measured.Endurance
 		var err error
 		if s.watched(func() { e, err = s.Endure(ctx, cfg) }); err == nil || e.Violation != "" {
-			s.rec.Update(func(st *result.Stages) { st.Endurance = append(st.Endurance, e) })
+			s.rec.Update(func(st *measured.Stages) { st.Endurance = append(st.Endurance, e) })
 		}
 		if err := cmp.Or(s.rec.Save(), err); err != nil {
 			return err
@@ -141,7 +142,7 @@ func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 	p, began := s.plan, s.Now()
 	selecting := len(s.rec.Run().Final) == 0 // later, further samples could select other finalists
 	failedCheck := func(v variants.Variant) bool {
-		return slices.ContainsFunc(s.rec.Run().Checks, func(c result.Check) bool {
+		return slices.ContainsFunc(s.rec.Run().Checks, func(c measured.Check) bool {
 			return c.Variant == v.Name && c.Violation != ""
 		})
 	}
@@ -154,13 +155,13 @@ func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 	if selecting {
 		err = workloads("workloads", sound)
 	}
-	for _, stage := range result.StoreStages() {
+	for _, stage := range measured.StoreStages() {
 		if err != nil || p.onStore[stage.Name] == nil {
 			continue
 		}
 		cfg, of := *p.onStore[stage.Name], p.variants
 		if stage.Name != storeStage { // the harness divides that one among its lists
-			cfg.Into = func(st *result.Stages) *[]result.Row { return stage.Lists(st)[0] }
+			cfg.Into = func(st *measured.Stages) *[]measured.Row { return stage.Lists(st)[0] }
 		}
 		if stage.Name == workStage || stage.Name == finalStage {
 			s.judge() // an excluded variant must not displace a contender
@@ -206,11 +207,11 @@ func (s *stagedRun) unmeasurable(cfg *harness.Config) func(variants.Variant) boo
 	r := s.rec.Run()
 	return func(v variants.Variant) bool {
 		return cfg.Store && violates(r, v.Name) ||
-			slices.ContainsFunc(r.Checks, func(c result.Check) bool { return c.Variant == v.Name && c.Blocked }) ||
-			slices.ContainsFunc(r.Endurance, func(e result.Endurance) bool { return e.Variant == v.Name && e.Violation != "" })
+			slices.ContainsFunc(r.Checks, func(c measured.Check) bool { return c.Variant == v.Name && c.Blocked }) ||
+			slices.ContainsFunc(r.Endurance, func(e measured.Endurance) bool { return e.Variant == v.Name && e.Violation != "" })
 	}
 }
 
-func violates(r *result.Run, variant string) bool {
+func violates(r *measured.Run, variant string) bool {
 	return slices.ContainsFunc(verdict.Violations(r), func(v verdict.Violation) bool { return v.Variant == variant })
 }

@@ -9,10 +9,10 @@ import (
 	"xidlab/core"
 	"xidlab/harness/evidence"
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 )
 
@@ -44,7 +44,7 @@ func (p *runPlan) considerUsers(inv *base.Invocation) (err error) {
 }
 
 // skippedUsers returns a paragraph for each of the user's variants that has skipped every case of r.
-func (p *runPlan) skippedUsers(r *result.Run) (text string) {
+func (p *runPlan) skippedUsers(r *measured.Run) (text string) {
 	measured := slices.Concat(r.Variants(), r.StoreRun().Variants())
 	for _, v := range p.variants {
 		i := slices.IndexFunc(r.Skipped, func(s evidence.Skip) bool { return s.Variant == v.Name })

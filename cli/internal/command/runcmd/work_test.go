@@ -13,10 +13,11 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/harness"
 	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
-func planOf(t *testing.T, args string, begun *result.Run) *runPlan {
+func planOf(t *testing.T, args string, begun *measured.Run) *runPlan {
 	t.Helper()
 	f, fs := newRunFlags()
 	if err := fs.Parse(strings.Fields(args)); err != nil {
@@ -26,7 +27,7 @@ func planOf(t *testing.T, args string, begun *result.Run) *runPlan {
 }
 
 func TestCurveOverWork(t *testing.T) {
-	p := planOf(t, "", new(result.Run))
+	p := planOf(t, "", new(measured.Run))
 	var names []string
 	for _, l := range p.onStore[workStage].Loads {
 		names = append(names, strings.TrimPrefix(l.Name(), "ycsb-a/rows=100000/"))
@@ -35,12 +36,12 @@ func TestCurveOverWork(t *testing.T) {
 		t.Errorf("the curve has %s", got)
 	}
 	// Release 0.6.0 announced 3m38s on this machine. A sample cannot be split, which costs the second.
-	if d := p.expected(new(result.Run)); d > 219*time.Second {
+	if d := p.expected(new(measured.Run)); d > 219*time.Second {
 		t.Errorf("the default run is expected to take %v", d)
 	}
 	for args, want := range map[string]time.Duration{"-duration 8m": time.Minute, "-quick": 0, "-slices 7": 0,
 		"-duration 20s": 0, "-workload ycsb-a -store": 0, "-variant epoch": 0} {
-		p, got := planOf(t, args, new(result.Run)), time.Duration(0)
+		p, got := planOf(t, args, new(measured.Run)), time.Duration(0)
 		if cfg := p.onStore[workStage]; cfg != nil {
 			got = cfg.Budget
 		}
@@ -53,9 +54,9 @@ func TestCurveOverWork(t *testing.T) {
 
 func TestNoteNamesADurationWithACurve(t *testing.T) {
 	for _, args := range []string{"-duration 5s", "-duration 70s -variant rwmutex,epoch,hekaton,pipeline"} {
-		notes := strings.Join(planOf(t, args, new(result.Run)).notes, " ")
+		notes := strings.Join(planOf(t, args, new(measured.Run)).notes, " ")
 		_, advice, _ := strings.Cut(notes, "so little time: give ")
-		if advice == "" || planOf(t, args+" "+advice, new(result.Run)).onStore[workStage] == nil {
+		if advice == "" || planOf(t, args+" "+advice, new(measured.Run)).onStore[workStage] == nil {
 			t.Errorf("%s: the advice %q gives no curve", args, advice)
 		}
 	}
@@ -67,7 +68,7 @@ func TestSweptKeys(t *testing.T) {
 		"ycsb-a,ycsb-a/ops=4": "", "ycsb-a/ops=1,ycsb-a/reads=9": "", "ycsb-a,ycsb-b": "", "txn-snapshot": "",
 		"ycsb-a,tpc-b/work=1us": "work",
 	} {
-		keys := strings.Split(planOf(t, "-workload "+workloads, new(result.Run)).facts.Swept, ",")
+		keys := strings.Split(planOf(t, "-workload "+workloads, new(measured.Run)).facts.Swept, ",")
 		if slices.Sort(keys); strings.Join(keys, ",") != want {
 			t.Errorf("%s sweeps %q, want %q", workloads, keys, want)
 		}
@@ -94,10 +95,10 @@ func TestCurveHasTheFinalists(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := &stagedRun{Invocation: commandtest.Invocation(io.Discard, io.Discard), rec: rec}
-	s.plan = planOf(t, "", new(result.Run))
+	s.plan = planOf(t, "", new(measured.Run))
 	var stages []string
 	s.Measure = func(_ context.Context, cfg harness.Config, _ *result.Recorder) ([]string, error) {
-		var st result.Stages
+		var st measured.Stages
 		if cfg.Into != nil && (cfg.Into(&st) == &st.Work || cfg.Into(&st) == &st.Final) {
 			stages = append(stages, fmt.Sprint(cfg.Into(&st) == &st.Work, len(cfg.Variants), cfg.Threads, cfg.MinRounds))
 		}

@@ -8,6 +8,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/verdict"
 	"xidlab/variants"
 )
@@ -49,7 +50,7 @@ func load(inv *base.Invocation, dir string) (current []base.SavedFile) {
 
 // Judged returns r with the exclusions that the evidence beside its file demands. Every command that prints a choice
 // gets them from here.
-func Judged(inv *base.Invocation, r *result.Run, file string) *result.Run {
+func Judged(inv *base.Invocation, r *measured.Run, file string) *measured.Run {
 	variants := verdict.Variants(r)
 	excluded := report.Excluded(append(Evidence(inv, file), report.File{Run: r}))
 	return verdict.Excluding(r, verdict.Only(excluded, func(v string) bool { return slices.Contains(variants, v) }))

@@ -19,6 +19,7 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
+	"xidlab/harness/costs"
 	"xidlab/harness/report"
 	"xidlab/harness/report/sample"
 )
@@ -56,7 +57,7 @@ var started context.Context
 
 // page is the file of the page that is tested: everything that a report can have.
 var page = sync.OnceValues(func() (string, error) {
-	files := []report.File{{Path: "20260102T030405Z.json", Run: sample.Full()}, {Path: "20260102T020405Z.json", Run: sample.Costs()}}
+	files := []report.File{{Path: "20260102T030405Z.json", Run: sample.Full()}, {Path: "20260102T020405Z.json", Run: sample.Costs(costs.Workloads())}}
 	for _, f := range sample.Evidence() {
 		files = append(files, report.File{Path: "20260102T010405Z-" + f.Kind + ".json", Evidence: f})
 	}

@@ -20,7 +20,7 @@ import (
 
 	"xidlab/harness/report"
 	"xidlab/harness/report/sample"
-	"xidlab/harness/result"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
 
@@ -41,14 +41,14 @@ func TestFirstScreen(t *testing.T) {
 	if n := eval[int](x, `document.querySelectorAll("#answer .lead .own .pt, .curve .own .pt").length`); n != 2*14*9+10*10 {
 		t.Errorf("the overview and the curve of a run without a ranking have %d points", n)
 	}
-	for name, run := range map[string]*result.Run{
+	for name, run := range map[string]*measured.Run{
 		"two": scorecardtest.Run(scorecardtest.Three()[:2]...), "ten": scorecardtest.Run(scorecardtest.Ten()...),
 		"server": scorecardtest.Machine(64),
 	} {
 		run.Caveats = []string{"Pinning slows rwmutex (2.6× on txn); compare with -pinned=false."}
 		for _, work := range []string{"0", "5us", "20us", "100us"} {
 			for _, row := range run.Store {
-				row.Params = append(slices.Clone(row.Params), result.Param{Key: "work", Value: work})
+				row.Params = append(slices.Clone(row.Params), measured.Param{Key: "work", Value: work})
 				run.Work = append(run.Work, row)
 			}
 		}
@@ -71,7 +71,7 @@ func TestFirstScreen(t *testing.T) {
 func TestSavedCurveHasAShortCaption(t *testing.T) {
 	x := open(t, 1280, 800)
 	run := scorecardtest.Machine(64)
-	run.Curve = slices.DeleteFunc(run.Curve, func(row result.Row) bool { return row.Workload != "ycsb-a" })
+	run.Curve = slices.DeleteFunc(run.Curve, func(row measured.Row) bool { return row.Workload != "ycsb-a" })
 	x.show("curve", run)
 	svg := string(x.download("scaling.svg"))
 	if n := strings.Count(svg, `font-size="8"`); n == 0 || n > 4 || !strings.Contains(svg, run.Env.Fingerprint()) {
@@ -80,7 +80,7 @@ func TestSavedCurveHasAShortCaption(t *testing.T) {
 }
 
 // show navigates to the first screen of a run's report.
-func (x *tab) show(name string, run *result.Run) {
+func (x *tab) show(name string, run *measured.Run) {
 	t := x.T
 	r, err := report.New([]report.File{{Path: name + ".json", Run: run}}, report.Options{})
 	if err != nil {

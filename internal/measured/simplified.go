@@ -1,4 +1,4 @@
-package result
+package measured
 
 import (
 	"fmt"
@@ -42,8 +42,8 @@ func (r *Run) Comparable() []*Row {
 	return slices.DeleteFunc(slices.Clone(all), func(row *Row) bool { return len(row.Lacks(all...)) > 0 })
 }
 
-// incomparable returns a sentence for each variant and workload that [Run.Comparable] omits.
-func (r *Run) incomparable() (warnings []string) {
+// Incomparable returns a sentence for each variant and workload that [Run.Comparable] omits.
+func (r *Run) Incomparable() (warnings []string) {
 	all := r.Measured()
 	for _, row := range all {
 		if lacks := row.Lacks(all...); len(lacks) > 0 {

@@ -1,4 +1,4 @@
-package result
+package measured
 
 import (
 	"math"
@@ -88,7 +88,7 @@ func (r *Run) yardstick(row *Row) (ref *Row) {
 // row has samples. [RunFacts.Baseline] can name another variant.
 func (r *Run) BaselineOf(row *Row) *Row {
 	want := *row
-	want.Variant = r.baseline()
+	want.Variant = r.BaselineName()
 	name := want.Name()
 	for i := range r.Rows {
 		if c := &r.Rows[i]; c.Variant == want.Variant && c.Threads == row.Threads && c.Pinned == row.Pinned && len(c.Params) == len(row.Params) &&

@@ -1,4 +1,4 @@
-package result
+package measured
 
 import (
 	"cmp"
@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// notMeasured stands for a figure that the system does not report. It equals pin.Unknown.
-const notMeasured = -1
+// NotMeasured stands for a figure that the system does not report. It equals pin.Unknown.
+const NotMeasured = -1
 
 // A Contamination records the external load during a sample. A value that the system does not report
 // is -1.
@@ -42,14 +42,14 @@ func (s Slice) Contaminated() string {
 		return "the machine was busy"
 	case c.Moved:
 		return "a worker was moved off its CPU"
-	case c.RunDelay != notMeasured && s.lost(Tolerated, c.Own) && c.CoRun < 1-Tolerated:
+	case c.RunDelay != NotMeasured && s.lost(Tolerated, c.Own) && c.CoRun < 1-Tolerated:
 		// Without the run delay, a low share may be due to blocking on locks. What
 		// the program's own threads account for is a part of what the variant
 		// costs: a lock that parks its waiters needs the scheduler, garbage needs
 		// the collector. If that were left out, those variants would be judged by
 		// the slices in which it did not happen.
 		return fmt.Sprintf("a worker waited %.0f %% of its time for a CPU", 100*(1-c.CoRun))
-	case c.Steal != notMeasured && (c.Steal-stealTick).Seconds() > Tolerated*s.Seconds*s.cpus():
+	case c.Steal != NotMeasured && (c.Steal-stealTick).Seconds() > Tolerated*s.Seconds*s.cpus():
 		return fmt.Sprintf("the hypervisor took %v", c.Steal)
 	}
 	return ""
@@ -61,8 +61,8 @@ func (s Slice) cpus() float64 { return float64(cmp.Or(s.CPUs, len(s.WorkerOps)))
 // share of its time. The time own does not count. So one short wait among many workers is no disturbance.
 func (s Slice) lost(share float64, own time.Duration) bool {
 	c := s.Contamination
-	if c.CoRun == notMeasured || own == 0 && (s.cpus() <= 2 || c.RunDelay <= 0) {
-		return c.CoRun != notMeasured // the callers have judged the worst worker, and the total adds nothing
+	if c.CoRun == NotMeasured || own == 0 && (s.cpus() <= 2 || c.RunDelay <= 0) {
+		return c.CoRun != NotMeasured // the callers have judged the worst worker, and the total adds nothing
 	}
 	return (c.RunDelay - own).Seconds() > share*s.Seconds*max(s.cpus()/2, 1)
 }
@@ -96,7 +96,7 @@ func (r *Run) judge(row *Row, samples []Slice) (contaminated, apart int) {
 			apart++
 		}
 		if !busy && (takeTurns || r.Unpinned && !row.Pinned) {
-			s.Contamination.RunDelay = notMeasured
+			s.Contamination.RunDelay = NotMeasured
 		}
 		if s.Contaminated() != "" {
 			contaminated++

@@ -1,4 +1,4 @@
-package result
+package measured
 
 import (
 	"cmp"
@@ -63,8 +63,8 @@ type RunFacts struct {
 // [evidence.Env], which is part of the machine's fingerprint.
 func (r *Run) Procs() int { return cmp.Or(r.Facts.Procs, r.Env.GOMAXPROCS) }
 
-// baseline returns the variant that the user has named as the baseline, if r has it, or else [Baseline].
-func (r *Run) baseline() string {
+// BaselineName returns the variant that the user has named as the baseline, if r has it, or else [Baseline].
+func (r *Run) BaselineName() string {
 	if !slices.ContainsFunc(r.Rows, func(row Row) bool { return row.Variant == r.Facts.Baseline }) {
 		return Baseline
 	}

@@ -1,7 +1,6 @@
-package result
+package measured
 
 import (
-	"fmt"
 	"slices"
 
 	"xidlab/harness/evidence"
@@ -85,7 +84,7 @@ func (s Stage) Of(r *Run) *Run {
 	return part
 }
 
-func (s *Stages) lists() (lists []*[]Row) {
+func (s *Stages) AllLists() (lists []*[]Row) {
 	for _, stage := range StoreStages() {
 		lists = append(lists, stage.Lists(s)...)
 	}
@@ -183,7 +182,7 @@ func (r *Run) Without(variants []string) *Run {
 	}
 	rest := *r
 	omitted := func(row Row) bool { return slices.Contains(variants, row.Variant) }
-	for _, list := range append(rest.lists(), &rest.Rows) {
+	for _, list := range append(rest.AllLists(), &rest.Rows) {
 		*list = slices.DeleteFunc(slices.Clone(*list), omitted)
 	}
 	rest.Skipped = slices.DeleteFunc(slices.Clone(r.Skipped), func(s evidence.Skip) bool { return slices.Contains(variants, s.Variant) })
@@ -193,40 +192,4 @@ func (r *Run) Without(variants []string) *Run {
 		rest.Partial = len(rest.Failures) > 0
 	}
 	return &rest
-}
-
-// Update lets change modify the stages of the run. It does not save them.
-func (r *Recorder) Update(change func(*Stages)) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	change(&r.run.Stages)
-}
-
-func (s *Stages) check() error {
-	for _, stage := range StoreStages() {
-		for _, list := range stage.Lists(s) {
-			if err := checkRows(*list); err != nil {
-				return fmt.Errorf("%s: %w", stage.Name, err)
-			}
-		}
-	}
-	for i, c := range s.Checks {
-		if c.Variant == "" || c.Operations < 0 {
-			return fmt.Errorf("check %d has the variant %q and %d operations", i, c.Variant, c.Operations)
-		}
-	}
-	for i, e := range s.Endurance {
-		if e.Variant == "" || e.Goroutines < 1 || e.Planned < 1e-3 || e.Planned > 1e9 || e.Seconds < 0 || min(e.Transactions, e.PeakHeap, e.RestingHeap) < 0 {
-			return fmt.Errorf("endurance run %d lacks its variant or goroutines, or has a figure out of range", i)
-		}
-		end := 0.0
-		for k, v := range e.Intervals {
-			figures := []float64{v.End, v.Rate, float64(v.Heap), float64(v.LagTransactions), v.P999, v.Max}
-			if v.End < end+1e-9 || slices.Min(figures) < 0 || slices.Max(figures) > 1<<63 {
-				return fmt.Errorf("interval %d of endurance run %d is out of order or out of range", k, i)
-			}
-			end = v.End
-		}
-	}
-	return nil
 }

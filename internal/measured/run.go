@@ -1,4 +1,4 @@
-package result
+package measured
 
 import (
 	"slices"
@@ -224,4 +224,16 @@ func clean(part string) string {
 		}
 		return r
 	}, part)
+}
+
+// Mode describes how the row was measured, such as "pinned, gc off".
+func (r *Row) Mode() string {
+	mode := "unpinned"
+	if r.Pinned {
+		mode = "pinned"
+	}
+	if r.GC != "" {
+		mode += ", gc " + r.GC
+	}
+	return mode
 }
