@@ -2,7 +2,7 @@ package harness
 
 import (
 	"xidlab/core"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 )
 

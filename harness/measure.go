@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"

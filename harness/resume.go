@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 )
 

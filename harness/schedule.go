@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 )
 

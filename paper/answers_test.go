@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/stats"
+	"xidlab/internal/evidence"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/scaling"
 	"xidlab/internal/test/scorecardtest"

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/report/sample"
+	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"

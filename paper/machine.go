@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strconv"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/report"
 	"xidlab/internal/format"
 	"xidlab/internal/scaling"

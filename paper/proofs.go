@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // evidenceVerbs are about what the correctness commands found out.

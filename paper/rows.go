@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"xidlab/harness/compare"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )

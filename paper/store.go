@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/measured"

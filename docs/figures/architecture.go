@@ -20,7 +20,7 @@ var stages = []struct {
 		{"measurements", []string{"harness", "harness/measure/oltp"}},
 	}},
 	{"files", []block{
-		{"evidence", []string{"harness/evidence"}},
+		{"evidence", []string{"internal/evidence"}},
 		{"results", []string{"harness/result"}},
 	}},
 	{"verdict", []block{

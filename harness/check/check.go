@@ -12,7 +12,7 @@ import (
 	"io"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/sched"

@@ -8,7 +8,7 @@ import (
 
 	"xidlab/harness/check/internal/record"
 	"xidlab/harness/check/internal/stress"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // evidence returns what was recorded and judged.

@@ -12,7 +12,7 @@ import (
 	"xidlab/example/starter"
 	"xidlab/harness/check/internal/scale"
 	"xidlab/harness/check/internal/stress"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"

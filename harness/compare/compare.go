@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/stats"
+	"xidlab/internal/evidence"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )

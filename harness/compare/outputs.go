@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/perf/benchfmt"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 )
 

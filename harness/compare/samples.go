@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/stats"
+	"xidlab/internal/evidence"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

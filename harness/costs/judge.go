@@ -3,7 +3,7 @@ package costs
 import (
 	"fmt"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )

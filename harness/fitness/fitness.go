@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/pin"
 )

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/pin"
 )
 

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 
 	"xidlab/internal/format"
 )

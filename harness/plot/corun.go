@@ -3,7 +3,7 @@ package plot
 import (
 	"fmt"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 func TestEachPanelHasItsMachinesCurves(t *testing.T) {

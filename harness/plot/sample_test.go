@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/report/sample"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/test/scorecardtest"

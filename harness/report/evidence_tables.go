@@ -6,7 +6,7 @@ import (
 	"math"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 )
 

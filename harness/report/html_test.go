@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/report/sample"
+	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
 )
 

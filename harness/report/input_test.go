@@ -3,7 +3,7 @@ package report
 import (
 	"testing"
 
-	"xidlab/harness/report/sample"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/measured"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/plot"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/evidence"
+	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/measured"
 	"xidlab/internal/scorecard"

@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"xidlab/harness/costs"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

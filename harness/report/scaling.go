@@ -3,7 +3,7 @@ package report
 import (
 	"slices"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/evidence"
+	"xidlab/internal/test/sample"
 )
 
 // The model loses overall, and wins only at a thread count that the summary leaves out.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 )
 

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/measured"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/plot"
 	"xidlab/internal/format"
 	"xidlab/internal/scaling"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/evidence"
+	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
 )
 

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/measured"
 	"xidlab/internal/textfile"

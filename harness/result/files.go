@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/textfile"
 )
 

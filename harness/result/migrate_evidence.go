@@ -3,7 +3,7 @@ package result
 import (
 	"slices"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // migrateEvidence brings a file that has just been read to today's meaning. Applying it again changes nothing.

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
 )

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 )
 

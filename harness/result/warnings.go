@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 )
 

@@ -1,7 +1,7 @@
 package summary
 
 import (
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/rank"
 )
 

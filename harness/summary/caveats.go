@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/rank"

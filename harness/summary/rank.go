@@ -3,7 +3,7 @@ package summary
 import (
 	"slices"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/rank"
 )
 

@@ -11,8 +11,8 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/stats"
+	"xidlab/internal/evidence"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

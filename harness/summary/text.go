@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 )
 

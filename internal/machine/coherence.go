@@ -1,6 +1,6 @@
 package machine
 
-import "xidlab/harness/evidence"
+import "xidlab/internal/evidence"
 
 // A Line is the coherence state of one cache line. The zero Line was never written, and
 // is in every cache that wants it.

@@ -1,6 +1,6 @@
 package machine
 
-import "xidlab/harness/evidence"
+import "xidlab/internal/evidence"
 
 // A Core runs one goroutine, on the processor that the scheduler gives it.
 // Only the running core's methods may be called.

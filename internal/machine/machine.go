@@ -8,7 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // A Machine is one simulation.

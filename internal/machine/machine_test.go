@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/test/mutationtest"
 )
 

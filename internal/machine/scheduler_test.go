@@ -3,7 +3,7 @@ package machine
 import (
 	"testing"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // Go issue 33747: with a hundredth of the work under a mutex, more goroutines must not lower

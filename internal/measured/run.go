@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // Schema is the version of the JSON files that this package writes, and the only one that it

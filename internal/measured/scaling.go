@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 )
 
 // A Scaling describes how a variant's throughput grows with the thread count, on one workload in one

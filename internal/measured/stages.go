@@ -3,7 +3,7 @@ package measured
 import (
 	"slices"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // Stages holds what xbench run records beside its rows.

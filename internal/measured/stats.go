@@ -3,7 +3,7 @@ package measured
 import (
 	"math"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 )
 
 // Figures are the summary statistics of a benchmark case.

@@ -10,7 +10,7 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 )
 

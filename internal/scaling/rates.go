@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 )
 

@@ -4,7 +4,7 @@ package scaling
 import (
 	"slices"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/parameter"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // predicted reads machines such as "a: lock 1=1 2=2 4=2? busy; free 1=1 2=2 | b: ...". A curve has cores=rate, and may

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/evidence"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/mutationtest"
 	"xidlab/internal/test/scorecardtest"

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/measure/oltp"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"

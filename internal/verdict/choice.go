@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )

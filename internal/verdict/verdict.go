@@ -5,8 +5,8 @@ package verdict
 import (
 	"slices"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/stats"
+	"xidlab/internal/evidence"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/rank"
 )

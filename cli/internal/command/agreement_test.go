@@ -15,9 +15,9 @@ import (
 
 	"xidlab/cli/internal/sheet"
 	"xidlab/harness"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/report"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"

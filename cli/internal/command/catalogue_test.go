@@ -9,7 +9,7 @@ import (
 
 	"xidlab/harness/check"
 	"xidlab/harness/compare"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/measure/workloads"
 	"xidlab/internal/exit"
 )

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"xidlab/harness/compare"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"

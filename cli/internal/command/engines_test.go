@@ -16,7 +16,7 @@ import (
 	"xidlab/example/starter"
 	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"

@@ -17,7 +17,7 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/check/survey"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/render"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"

@@ -8,7 +8,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/harness/costs"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"

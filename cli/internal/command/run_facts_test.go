@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/build"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/enginetest"

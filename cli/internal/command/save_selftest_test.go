@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
 	"xidlab/internal/exit"
 )

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/test/mutationtest"

@@ -11,7 +11,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"

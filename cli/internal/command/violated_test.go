@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"

@@ -17,7 +17,7 @@ import (
 	"xidlab/cli/internal/command"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/predict"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"

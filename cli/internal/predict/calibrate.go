@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/stats"
+	"xidlab/internal/evidence"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"

@@ -3,7 +3,7 @@ package predict
 import (
 	"cmp"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/machine"
 	"xidlab/internal/measured"
 )

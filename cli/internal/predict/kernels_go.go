@@ -3,7 +3,7 @@ package predict
 import (
 	"math/rand/v2"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/machine"
 )
 

@@ -19,8 +19,8 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/predict/testdata/lengthened"
-	"xidlab/harness/evidence"
-	"xidlab/harness/stats"
+	"xidlab/internal/evidence"
+	"xidlab/internal/stats"
 	"xidlab/harness/workload"
 )
 

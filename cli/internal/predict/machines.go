@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // AddMachine also predicts the variants of p on s.Machine. A variant that fails on any machine has no curve on any.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/limit"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"

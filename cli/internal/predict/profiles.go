@@ -12,7 +12,7 @@ import (
 	"strings"
 	"unicode"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/limit"
 	"xidlab/internal/textfile"
 )

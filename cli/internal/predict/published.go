@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 //go:embed published.csv

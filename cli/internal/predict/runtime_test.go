@@ -8,7 +8,7 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 )
 
 //go:linkname doSpin sync.runtime_doSpin

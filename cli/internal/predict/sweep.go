@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 )

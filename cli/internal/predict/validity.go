@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/parameter"

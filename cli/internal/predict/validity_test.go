@@ -3,7 +3,7 @@ package predict
 import (
 	"testing"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"io"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/pin"
 )

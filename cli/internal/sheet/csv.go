@@ -11,7 +11,7 @@ import (
 	"time"
 	"unicode"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

@@ -18,7 +18,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/check"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/internal/isolation"
 	"xidlab/harness/internal/levels"
 	"xidlab/harness/mvcc"

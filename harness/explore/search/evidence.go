@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
 	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"

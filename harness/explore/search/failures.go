@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
 	"xidlab/internal/test/enginetest"

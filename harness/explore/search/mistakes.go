@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
 	"xidlab/internal/exit"
 )

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 )
 
 // Print writes the table of e without the programs that no subject has run, and then one

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"

@@ -9,7 +9,7 @@ import (
 	"io"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 )

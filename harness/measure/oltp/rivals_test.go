@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/rank"
 )
 

@@ -2,7 +2,7 @@
 package job
 
 import (
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/machine"
 )
 

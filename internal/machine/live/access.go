@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"unsafe"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/machine"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"unsafe"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/machine"
 )
 

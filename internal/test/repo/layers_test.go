@@ -81,10 +81,10 @@ internal/machine/*         : internal/machine internal/machine/job
 harness/measure/oltp              : core harness/internal/levels harness/mvcc harness/workload internal/format harness/measure/oltp/cpuwork internal/parameter
 harness/measure/oltp/cpuwork      : internal/machine/live
 harness/measure/oltp/internal/*   : core
-internal/tabulate          : harness/evidence internal/format
-internal/scaling           : harness/evidence internal/format internal/parameter
-internal/rank              : internal/pin harness/result harness/stats internal/format
-internal/verdict           : harness/result harness/stats internal/format harness/measure/oltp harness/measure/oltp/cpuwork internal/rank internal/parameter
+internal/tabulate          : internal/evidence internal/format
+internal/scaling           : internal/evidence internal/format internal/parameter
+internal/rank              : internal/pin harness/result internal/stats internal/format
+internal/verdict           : harness/result internal/stats internal/format harness/measure/oltp harness/measure/oltp/cpuwork internal/rank internal/parameter
 internal/scorecard         : harness/result harness/summary internal/format harness/measure/oltp internal/parameter internal/rank internal/verdict
 sim/simulator              : internal/lifecycle internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
@@ -118,7 +118,7 @@ harness/check/internal/linear              : core harness/* internal/format inte
 harness/check/internal/stress             : core harness/* internal/calllog internal/format internal/lifecycle internal/onerow internal/sched internal/stack
 harness/check/survey             : core harness/* internal/format internal/lifecycle internal/stack
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
-harness/evidence           : core harness/* internal/format internal/machine internal/textfile
+internal/evidence           : core harness/* internal/format internal/machine internal/textfile
 harness/check/internal/recorder          : core harness/check/internal/history
 harness/check/internal/record             : core harness/* harness/check/internal/recorder internal/tsc
 harness/gate/internal/checkout : harness/gate/internal/host internal/gotool
@@ -145,12 +145,12 @@ docs/figures               :
 paper                      : variants harness harness/* internal/format internal/parameter internal/revision internal/scaling internal/scorecard internal/verdict internal/tabulate
 harness/explore/internal/progen        :
 harness/explore/internal/stall         : core internal/catalog internal/sched
-cli/internal/predict       : internal/textfile internal/machine internal/machine/job internal/format internal/parameter harness/evidence harness/result harness/stats internal/limit
+cli/internal/predict       : internal/textfile internal/machine internal/machine/job internal/format internal/parameter internal/evidence harness/result internal/stats internal/limit
 cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits internal/pin
 cli/internal/endure        : core internal/pin harness/result internal/horizon internal/lag internal/lifecycle
 harness/check/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
-cli/internal/sheet         : harness/result harness/stats internal/format harness/measure/oltp internal/parameter internal/rank internal/scorecard internal/verdict
+cli/internal/sheet         : harness/result internal/stats internal/format harness/measure/oltp internal/parameter internal/rank internal/scorecard internal/verdict
 harness/measure/workloads     : harness/* internal/format harness/measure/oltp internal/parameter
 cli/internal/render        : harness/measure/workloads core/coretest internal/calllog harness harness/* internal/format harness/measure/oltp internal/parameter internal/scaling
 harness/explore/search        : core core/coretest core/coretest/starvation internal/format internal/horizon harness/explore/internal/progen internal/sched internal/stack harness/explore/internal/stall variants harness/* internal/parameter internal/textfile internal/limit
@@ -172,7 +172,7 @@ internal/test/testsize     :
 internal/test/varianttest  : core variants
 internal/test/integration/* :
 internal/test/mutationtest : internal/mutation internal/mutation/fault
-internal/test/scorecardtest : harness/report/sample harness/result
+internal/test/scorecardtest : internal/test/sample harness/result
 `
 
 // TestLayers reads the sources itself, whatever their build tags. (A test that

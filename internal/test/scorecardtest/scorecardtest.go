@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/evidence"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/evidence"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
 	"xidlab/internal/stack"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/measured"
 )

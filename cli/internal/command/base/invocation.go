@@ -5,7 +5,7 @@ package base
 import (
 	"io"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/variants"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"xidlab/harness"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/pin"
 )
 

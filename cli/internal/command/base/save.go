@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"

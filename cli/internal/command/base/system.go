@@ -12,7 +12,7 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/check/survey"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/result"
 	"xidlab/internal/measured"

@@ -10,7 +10,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/workload"
 	"xidlab/internal/calllog"
 	"xidlab/internal/exit"

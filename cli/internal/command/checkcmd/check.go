@@ -13,7 +13,7 @@ import (
 	"xidlab/cli/internal/render"
 	"xidlab/harness/check"
 	"xidlab/harness/check/survey"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/variants"

@@ -14,7 +14,7 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/check/survey"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"xidlab/harness/compare"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 )
 

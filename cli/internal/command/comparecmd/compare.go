@@ -16,7 +16,7 @@ import (
 	"xidlab/cli/internal/command/saved"
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"

@@ -12,7 +12,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/explore/search"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"

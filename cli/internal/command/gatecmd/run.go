@@ -11,7 +11,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/render"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"

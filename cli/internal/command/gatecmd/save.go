@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
 	"xidlab/internal/exit"
 )

@@ -11,7 +11,7 @@ import (
 	"testing/fstest"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/fitness"
 	"xidlab/internal/exit"
 	"xidlab/internal/pin"

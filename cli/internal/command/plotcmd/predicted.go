@@ -7,7 +7,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/plot"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"

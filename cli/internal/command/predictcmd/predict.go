@@ -18,7 +18,7 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"

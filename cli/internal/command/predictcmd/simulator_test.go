@@ -15,7 +15,7 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/predict"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/measure/workloads"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"

@@ -14,7 +14,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"

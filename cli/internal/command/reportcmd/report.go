@@ -13,7 +13,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/report"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"

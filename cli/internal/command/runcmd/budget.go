@@ -7,7 +7,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/variants"
 )

@@ -13,7 +13,7 @@ import (
 	"xidlab/cli/internal/limits"
 	"xidlab/harness"
 	"xidlab/harness/result"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )

@@ -8,7 +8,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/workload"
 	"xidlab/internal/build"
 	"xidlab/internal/format"

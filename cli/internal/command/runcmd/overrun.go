@@ -7,7 +7,7 @@ import (
 
 	"xidlab/harness"
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/parameter"
 )

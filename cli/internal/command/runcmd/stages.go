@@ -16,7 +16,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/exit"

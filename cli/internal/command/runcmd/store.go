@@ -9,7 +9,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/verdict"

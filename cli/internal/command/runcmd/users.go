@@ -7,7 +7,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/harness/measure/oltp"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"

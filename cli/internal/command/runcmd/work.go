@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/parameter"
 	"xidlab/internal/verdict"

@@ -21,7 +21,7 @@ import (
 
 	"xidlab/harness/costs"
 	"xidlab/harness/report"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/test/sample"
 )
 
 var (

@@ -19,7 +19,7 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"xidlab/harness/report"
-	"xidlab/harness/report/sample"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )

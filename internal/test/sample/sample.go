@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/evidence"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 )
 

@@ -7,7 +7,7 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/stats"
+	"xidlab/internal/stats"
 	"xidlab/internal/format"
 )
 
