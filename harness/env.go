@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/internal/cgroup"
+	"xidlab/internal/evidence"
 	"xidlab/internal/pin"
 )
 

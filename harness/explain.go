@@ -2,8 +2,8 @@ package harness
 
 import (
 	"xidlab/core"
-	"xidlab/internal/stats"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 )
 
 // counters returns what the manager has counted by now, if it is asked and can

@@ -9,15 +9,15 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
-	"xidlab/internal/stats"
 	"xidlab/harness/workload"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
+	"xidlab/internal/stats"
 )
 
 // sampleEvery is how many calls lie between those that are timed, in slices for

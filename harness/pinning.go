@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 )
 
 // A pinned worker is locked to its thread. If it waits for another goroutine, the thread sleeps in the kernel,

@@ -7,9 +7,9 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
+	"xidlab/internal/stats"
 )
 
 // responseRounds is how many slices of each rate there are.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/internal/stats"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 )
 
 const (

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"xidlab/internal/evidence"
-	"xidlab/internal/stats"
 	"xidlab/internal/measured"
-	"xidlab/internal/scaling"
+	"xidlab/harness/verdict/scaling"
+	"xidlab/internal/stats"
 	"xidlab/internal/test/scorecardtest"
-	ranking "xidlab/internal/verdict"
+	ranking "xidlab/harness/verdict"
 )
 
 // TestAnswers changes the stored results behind the README's table. TestTexts checks the table of the unchanged ones.

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/pin"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/test/testsize"
 )
 

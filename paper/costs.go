@@ -3,7 +3,7 @@ package main
 import (
 	"slices"
 
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/measured"
 )
 

@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/plot"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	ranking "xidlab/internal/verdict"
+	ranking "xidlab/harness/verdict"
 )
 
 // An exhibit is a figure or a table of a text, which others refer to by number.

@@ -5,8 +5,8 @@ import (
 
 	"xidlab/harness/explore"
 	"xidlab/internal/format"
-	"xidlab/internal/scaling"
-	"xidlab/internal/scorecard"
+	"xidlab/harness/verdict/scaling"
+	"xidlab/harness/verdict/scorecard"
 )
 
 // outputVerbs are those that show what a command printed, as it printed it.

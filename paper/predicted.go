@@ -7,10 +7,10 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/report"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
-	"xidlab/internal/scaling"
+	"xidlab/harness/verdict/scaling"
 )
 
 func predictionVerbs() map[string]verb {

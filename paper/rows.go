@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/compare"
-	"xidlab/internal/stats"
+	"xidlab/harness/verdict/compare"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
+	"xidlab/internal/stats"
 )
 
 const (

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/evidence"
-	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/test/testfile"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"xidlab/internal/format"
-	ranking "xidlab/internal/verdict"
+	ranking "xidlab/harness/verdict"
 )
 
 // scorecardVerbs are those about the scorecard and the endurance runs.

@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/atomicfile"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	ranking "xidlab/internal/verdict"
+	ranking "xidlab/harness/verdict"
 )
 
 // A store is the results that the texts speak of: runs of one machine, and evidence, which

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/harness/report"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"

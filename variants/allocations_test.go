@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/harness/workload"
 	"xidlab/internal/invariants"
 	"xidlab/internal/test/testsize"

@@ -24,10 +24,10 @@ var stages = []struct {
 		{"results", []string{"harness/result"}},
 	}},
 	{"verdict", []block{
-		{"one decision", []string{"internal/verdict"}},
+		{"one decision", []string{"harness/verdict"}},
 	}},
 	{"outputs", []block{
-		{"text and CSV", []string{"internal/scorecard", "cli/internal/sheet"}},
+		{"text and CSV", []string{"harness/verdict/scorecard", "cli/internal/sheet"}},
 		{"plots and report", []string{"harness/plot", "harness/report"}},
 	}},
 }

@@ -12,8 +12,8 @@ import (
 	"io"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/workload"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/sched"
 	"xidlab/variants"

@@ -14,7 +14,7 @@ import (
 
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 // Charts returns the plots of a run, for each of the [Kinds] that the run has data for. It ignores

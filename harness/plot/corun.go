@@ -3,10 +3,10 @@ package plot
 import (
 	"fmt"
 
-	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
+	"xidlab/internal/stats"
 )
 
 // corun draws which figures can be trusted: of each row the share of a CPU that the

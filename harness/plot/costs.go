@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/harness/summary"
+	"xidlab/harness/verdict/summary"
 	"xidlab/internal/format"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 // store draws the speed-ups in the cases of the store stage.

@@ -12,8 +12,8 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
 
+	"xidlab/harness/verdict/summary"
 	"xidlab/internal/evidence"
-	"xidlab/harness/summary"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )

@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"xidlab/internal/evidence"
-	"xidlab/internal/scaling"
+	"xidlab/harness/verdict/scaling"
 )
 
 // KindPredicted is the Kind of the charts of a prediction.

@@ -10,7 +10,7 @@ import (
 
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
-	"xidlab/internal/scaling"
+	"xidlab/harness/verdict/scaling"
 )
 
 // coincide is the ratio within which two predicted curves become one line of a slide.

@@ -9,7 +9,7 @@ import (
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 // reader draws the throughput and the old versions beside a reader that stays open. The throughput has the same

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/measured"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 // repeated gives each case so many samples.

@@ -5,7 +5,7 @@ import (
 	"strconv"
 
 	"xidlab/internal/measured"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 const (

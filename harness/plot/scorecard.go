@@ -6,8 +6,8 @@ import (
 
 	"xidlab/harness/measure/oltp"
 	"xidlab/internal/format"
-	"xidlab/internal/scorecard"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/harness/verdict"
 )
 
 // speedups is the figure of a chart of throughput ratios.

@@ -8,10 +8,10 @@ import (
 
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/internal/scorecard"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testsize"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 func TestMainPlotPrintsTheVerdict(t *testing.T) {

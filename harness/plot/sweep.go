@@ -8,8 +8,8 @@ import (
 	"xidlab/harness/measure/oltp"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
-	"xidlab/internal/scorecard"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/harness/verdict"
 )
 
 // sweep draws the throughput and the speed-ups against each parameter that has several values. The kind cost

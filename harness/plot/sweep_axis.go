@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"xidlab/internal/parameter"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 // A valueAxis has a place for each value of a parameter.

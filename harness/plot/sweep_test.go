@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/test/sample"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/test/scorecardtest"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/test/sample"
 )
 
 func TestSizeAndOrder(t *testing.T) {

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

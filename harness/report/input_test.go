@@ -3,8 +3,8 @@ package report
 import (
 	"testing"
 
-	"xidlab/internal/test/sample"
 	"xidlab/internal/measured"
+	"xidlab/internal/test/sample"
 )
 
 func TestOnlyCountersReplaceCounters(t *testing.T) {

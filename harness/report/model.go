@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/plot"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

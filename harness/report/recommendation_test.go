@@ -8,12 +8,12 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/evidence"
-	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/internal/scorecard"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/test/sample"
+	"xidlab/harness/verdict"
 )
 
 var three = map[string]float64{"rwmutex": 90, "sharded": 50, "epoch": 20}

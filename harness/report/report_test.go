@@ -10,10 +10,10 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"xidlab/harness/costs"
-	"xidlab/internal/test/sample"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/internal/test/sample"
 )
 
 var known = []Variant{{Name: "rwmutex", Summary: "one lock", Snapshot: "a copy", Order: "real time"}, {Name: "epoch", Summary: "a clock", Snapshot: "one number", Order: "in blocks"},

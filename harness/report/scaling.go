@@ -3,9 +3,9 @@ package report
 import (
 	"slices"
 
-	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 )
 
 // A workload opens the report only if it has so many thread counts, on a machine with so many usable CPUs.

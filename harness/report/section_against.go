@@ -3,9 +3,9 @@ package report
 import (
 	"slices"
 
-	"xidlab/harness/summary"
+	"xidlab/harness/verdict/summary"
 	"xidlab/internal/format"
-	"xidlab/internal/rank"
+	"xidlab/harness/verdict/rank"
 )
 
 // rival is the design that the others are compared with directly.

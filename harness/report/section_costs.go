@@ -3,7 +3,7 @@ package report
 import (
 	"fmt"
 
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/measured"
 )
 

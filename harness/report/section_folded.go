@@ -6,7 +6,7 @@ import (
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/workload"
 	"xidlab/internal/measured"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 func (m *model) otherRuns() *Section {

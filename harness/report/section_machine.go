@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 )
 

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/plot"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
-	"xidlab/internal/scaling"
+	"xidlab/harness/verdict/scaling"
 )
 
 // predicted shows the newest prediction. It has no part in the recommendation.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/internal/scorecard"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/harness/verdict"
 )
 
 // An opening is the part of a report that only a run with a ranking has.

@@ -5,8 +5,8 @@ import (
 
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/internal/scorecard"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/harness/verdict"
 )
 
 // shortPasses returns the verdicts of the checks that r passed with the code in designs.

@@ -10,7 +10,7 @@ import (
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 func TestOpensWithScorecard(t *testing.T) {

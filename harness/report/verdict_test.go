@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/result"
 	"xidlab/internal/evidence"
 	"xidlab/internal/test/sample"
-	"xidlab/harness/result"
 )
 
 func TestWhatWasNotCheckedIsListed(t *testing.T) {

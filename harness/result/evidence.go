@@ -11,8 +11,8 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/internal/atomicfile"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
 )

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"xidlab/internal/evidence"
-	"xidlab/internal/stats"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 )
 
 func TestScalings(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/internal/stats"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 )
 
 // Warnings returns the caveats that apply to the statistics of r as a whole. They report cases

@@ -7,8 +7,8 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/internal/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/stats"
 )
 
 // A Validation compares the simulated machine with measurements.

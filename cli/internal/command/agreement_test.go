@@ -15,18 +15,18 @@ import (
 
 	"xidlab/cli/internal/sheet"
 	"xidlab/harness"
-	"xidlab/internal/evidence"
 	"xidlab/harness/report"
-	"xidlab/internal/test/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/internal/scorecard"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 // chosenInCSV returns the variants that the table marks, by the value of a sweep.

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"xidlab/harness/check"
-	"xidlab/harness/compare"
-	"xidlab/internal/evidence"
+	"xidlab/harness/verdict/compare"
 	"xidlab/harness/measure/workloads"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 )
 

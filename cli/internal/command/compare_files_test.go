@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"xidlab/harness/compare"
+	"xidlab/harness/verdict/compare"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )

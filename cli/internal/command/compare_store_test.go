@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/compare"
+	"xidlab/harness/verdict/compare"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/compare"
-	"xidlab/internal/evidence"
+	"xidlab/harness/verdict/compare"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/testsize"

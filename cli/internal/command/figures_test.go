@@ -14,7 +14,7 @@ import (
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 // plotted has the text of each point, by its plot, its place and its line.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/render"
-	"xidlab/internal/evidence"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/harness/costs"
-	"xidlab/internal/test/sample"
+	"xidlab/harness/verdict/costs"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )

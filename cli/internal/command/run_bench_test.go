@@ -9,7 +9,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/harness/result"
-	"xidlab/harness/summary"
+	"xidlab/harness/verdict/summary"
 	"xidlab/internal/exit"
 	"xidlab/variants"
 )

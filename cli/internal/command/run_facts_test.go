@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/evidence"
 	"xidlab/internal/build"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 )
 

@@ -11,13 +11,13 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 	"xidlab/variants"
 )
 

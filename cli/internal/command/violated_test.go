@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"

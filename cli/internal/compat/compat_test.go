@@ -17,10 +17,10 @@ import (
 	"xidlab/cli/internal/command"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/predict"
-	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )

@@ -9,7 +9,7 @@ import (
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
-	"xidlab/internal/rank"
+	"xidlab/harness/verdict/rank"
 	"xidlab/variants/epoch"
 )
 

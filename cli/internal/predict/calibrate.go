@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"xidlab/internal/evidence"
-	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 )
 
 // A Measurement is the part of a run that validates the model.

@@ -19,9 +19,9 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/predict/testdata/lengthened"
+	"xidlab/harness/workload"
 	"xidlab/internal/evidence"
 	"xidlab/internal/stats"
-	"xidlab/harness/workload"
 )
 
 var profileFlag = flag.String("machine", predict.DefaultProfile, "the profile of BenchmarkSecondCPU")

@@ -7,7 +7,7 @@ import (
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/internal/scaling"
+	"xidlab/harness/verdict/scaling"
 )
 
 // Prediction prints a table of predicted throughput for each workload of f.

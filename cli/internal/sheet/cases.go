@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/internal/stats"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
-	"xidlab/internal/rank"
-	"xidlab/internal/scorecard"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict/rank"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/stats"
+	"xidlab/harness/verdict"
 )
 
 // A record is one row of the table.

@@ -11,9 +11,9 @@ import (
 	"time"
 	"unicode"
 
-	"xidlab/internal/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 )
 
 // CSV returns the table of the runs, or nil if they have no cases. The parameters come last, so that the other

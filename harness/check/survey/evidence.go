@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/internal/isolation"
 	"xidlab/harness/internal/levels"
+	"xidlab/internal/evidence"
 )
 
 // evidence returns what the levels showed.

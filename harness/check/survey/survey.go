@@ -18,11 +18,11 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/check"
-	"xidlab/internal/evidence"
 	"xidlab/harness/internal/isolation"
 	"xidlab/harness/internal/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/internal/atomicfile"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"

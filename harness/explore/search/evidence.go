@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
+	"xidlab/internal/evidence"
 	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"
 )

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"
 )

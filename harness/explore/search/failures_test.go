@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
+	"xidlab/internal/evidence"
 	"xidlab/internal/sched"
 	"xidlab/internal/test/enginetest"
 	"xidlab/sim/hook"

@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
+	"xidlab/internal/evidence"
 	"xidlab/internal/mutation/mutant"
 )
 

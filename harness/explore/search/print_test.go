@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
+	"xidlab/internal/evidence"
 	"xidlab/internal/sched"
 )
 

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/explore"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/inspect"

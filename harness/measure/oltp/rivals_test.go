@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/stats"
-	"xidlab/internal/rank"
 )
 
 var rivals = flag.String("rivals", "epoch,hekaton,epoch@9177428",

@@ -34,7 +34,7 @@ import (
 //
 // harness/measure/oltp/cpuwork: the simulator's build charges the time to a simulated core.
 //
-// internal/scaling: the terminal, the plot and the report give the same answer for a prediction.
+// harness/verdict/scaling: the terminal, the plot and the report give the same answer for a prediction.
 //
 // internal/revision: xbench and the benchmarks of the paper record the same name for a commit.
 //
@@ -82,10 +82,10 @@ harness/measure/oltp              : core harness/internal/levels harness/mvcc ha
 harness/measure/oltp/cpuwork      : internal/machine/live
 harness/measure/oltp/internal/*   : core
 internal/tabulate          : internal/evidence internal/format
-internal/scaling           : internal/evidence internal/format internal/parameter
-internal/rank              : internal/pin harness/result internal/stats internal/format
-internal/verdict           : harness/result internal/stats internal/format harness/measure/oltp harness/measure/oltp/cpuwork internal/rank internal/parameter
-internal/scorecard         : harness/result harness/summary internal/format harness/measure/oltp internal/parameter internal/rank internal/verdict
+harness/verdict/scaling           : internal/evidence internal/format internal/parameter
+harness/verdict/rank              : internal/pin harness/result internal/stats internal/format
+harness/verdict           : harness/result internal/stats internal/format harness/measure/oltp harness/measure/oltp/cpuwork harness/verdict/rank internal/parameter
+harness/verdict/scorecard         : harness/result harness/verdict/summary internal/format harness/measure/oltp internal/parameter harness/verdict/rank harness/verdict
 sim/simulator              : internal/lifecycle internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
@@ -132,9 +132,9 @@ harness/gate               : harness/* internal/format
 harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
 harness/result             : core harness/* internal/cgroup internal/format internal/textfile internal/limit
-harness/summary            : harness/* internal/format internal/rank
-harness/plot               : harness/* internal/format harness/measure/oltp internal/scorecard internal/verdict internal/parameter internal/scaling
-harness/report             : harness/* internal/format harness/measure/oltp internal/scorecard internal/verdict internal/tabulate internal/scaling
+harness/verdict/summary            : harness/* internal/format harness/verdict/rank
+harness/plot               : harness/* internal/format harness/measure/oltp harness/verdict/scorecard harness/verdict internal/parameter harness/verdict/scaling
+harness/report             : harness/* internal/format harness/measure/oltp harness/verdict/scorecard harness/verdict internal/tabulate harness/verdict/scaling
 harness/workload           : internal/horizon core harness/* internal/format internal/lag harness/measure/oltp/cpuwork internal/parameter
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/lag internal/textfile internal/limit
 harness                    : core core/spec harness/* internal/format internal/lifecycle
@@ -142,7 +142,7 @@ example/badger/internal/managed : variants/pipeline
 example/store              : core variants/epoch
 example/*                  : core
 docs/figures               :
-paper                      : variants harness harness/* internal/format internal/parameter internal/revision internal/scaling internal/scorecard internal/verdict internal/tabulate
+paper                      : variants harness harness/* internal/format internal/parameter internal/revision harness/verdict/scaling harness/verdict/scorecard harness/verdict internal/tabulate
 harness/explore/internal/progen        :
 harness/explore/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/textfile internal/machine internal/machine/job internal/format internal/parameter internal/evidence harness/result internal/stats internal/limit
@@ -150,16 +150,16 @@ cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits internal/pin
 cli/internal/endure        : core internal/pin harness/result internal/horizon internal/lag internal/lifecycle
 harness/check/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
-cli/internal/sheet         : harness/result internal/stats internal/format harness/measure/oltp internal/parameter internal/rank internal/scorecard internal/verdict
+cli/internal/sheet         : harness/result internal/stats internal/format harness/measure/oltp internal/parameter harness/verdict/rank harness/verdict/scorecard harness/verdict
 harness/measure/workloads     : harness/* internal/format harness/measure/oltp internal/parameter
-cli/internal/render        : harness/measure/workloads core/coretest internal/calllog harness harness/* internal/format harness/measure/oltp internal/parameter internal/scaling
+cli/internal/render        : harness/measure/workloads core/coretest internal/calllog harness harness/* internal/format harness/measure/oltp internal/parameter harness/verdict/scaling
 harness/explore/search        : core core/coretest core/coretest/starvation internal/format internal/horizon harness/explore/internal/progen internal/sched internal/stack harness/explore/internal/stall variants harness/* internal/parameter internal/textfile internal/limit
 internal/instrument    : sim/*
 internal/build         : internal/instrument internal/gotool internal/parameter internal/revision harness/gate/workloads sim/*
 internal/exit    : harness
 cli/internal/command/flagset : harness/workload internal/exit
 cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
-cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle harness/measure/oltp internal/rank harness/check/internal/recorder internal/scaling internal/scorecard internal/verdict internal/stack internal/parameter internal/limit
+cli/internal/command/*     : core core/coretest internal/calllog internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/horizon internal/machine/job internal/spill internal/textfile internal/lifecycle harness/measure/oltp harness/verdict/rank harness/check/internal/recorder harness/verdict/scaling harness/verdict/scorecard harness/verdict internal/stack internal/parameter internal/limit
 cli/internal/command       : variants harness/workload cli/internal/command/*
 cli/xidtest                : core core/timestamp core/xids variants harness/check/internal/stress internal/build harness/check/internal/scale cli/internal/command/* internal/format internal/lifecycle internal/sched internal/stack
 cli                        : variants cli/internal/command

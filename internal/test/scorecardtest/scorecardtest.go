@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"xidlab/internal/evidence"
-	"xidlab/internal/test/sample"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/internal/test/sample"
 )
 
 // A Design is a variant and its exact speed in each setting.

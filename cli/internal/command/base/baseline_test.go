@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"xidlab/internal/measured"
-	"xidlab/internal/scorecard"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/test/scorecardtest"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 // Medians of ratios are not transitive: a is ahead of b over rwmutex, but behind it over b.

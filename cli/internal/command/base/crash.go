@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"xidlab/internal/evidence"
 	"xidlab/internal/build"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/stack"
 )

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 )
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/build"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/textfile"
 )

@@ -10,9 +10,9 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness"
-	"xidlab/internal/evidence"
 	"xidlab/harness/workload"
 	"xidlab/internal/calllog"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/inspect"

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/compare"
-	"xidlab/internal/stats"
+	"xidlab/harness/verdict/compare"
 	"xidlab/internal/format"
+	"xidlab/internal/stats"
 )
 
 // write prints the answer, and then the tables. The store comes first, because it is closest to a database.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/compare"
+	"xidlab/harness/verdict/compare"
 )
 
 // comparison has a line for each letter: slower, faster, equal or undecided.

@@ -14,12 +14,12 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
-	"xidlab/harness/compare"
+	"xidlab/harness/verdict/compare"
 	"xidlab/harness/result"
-	"xidlab/internal/stats"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 	"xidlab/internal/textfile"
 )
 

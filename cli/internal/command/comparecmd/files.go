@@ -7,7 +7,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/saved"
-	"xidlab/harness/compare"
+	"xidlab/harness/verdict/compare"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"

@@ -11,9 +11,9 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/render"
-	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
 	"xidlab/internal/build"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 )

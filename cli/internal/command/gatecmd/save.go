@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/internal/evidence"
 	"xidlab/harness/gate"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 )
 

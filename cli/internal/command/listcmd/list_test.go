@@ -11,8 +11,8 @@ import (
 	"testing/fstest"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/internal/evidence"
 	"xidlab/harness/fitness"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/pin"
 )

@@ -20,8 +20,8 @@ import (
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/internal/scorecard"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/harness/verdict"
 )
 
 // plotFlags are the flags of xbench plot.

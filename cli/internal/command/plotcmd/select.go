@@ -9,7 +9,7 @@ import (
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 )
 
 // headlineMode is the value of -mode that matches every mode, so that the one with the highest rank is taken.

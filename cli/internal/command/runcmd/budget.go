@@ -7,8 +7,8 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness"
-	"xidlab/internal/stats"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 	"xidlab/variants"
 )
 

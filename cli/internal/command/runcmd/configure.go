@@ -12,7 +12,7 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/harness/measure/workloads"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"

@@ -10,7 +10,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness"
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 )
 
 // What xbench run -costs takes. A verdict takes five undisturbed slices of each

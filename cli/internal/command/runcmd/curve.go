@@ -5,8 +5,8 @@ import (
 
 	"xidlab/harness"
 	"xidlab/harness/measure/oltp"
-	"xidlab/internal/stats"
 	"xidlab/harness/workload"
+	"xidlab/internal/stats"
 )
 
 // planCurve thins the default thread counts, which are the powers of two and the highest count, to as many as a

@@ -13,8 +13,8 @@ import (
 	"xidlab/cli/internal/limits"
 	"xidlab/harness"
 	"xidlab/harness/result"
-	"xidlab/internal/stats"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 	"xidlab/internal/test/scorecardtest"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
-	"xidlab/internal/evidence"
 	"xidlab/harness/workload"
 	"xidlab/internal/build"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/measured"

@@ -11,7 +11,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/harness/costs"
+	"xidlab/harness/verdict/costs"
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"

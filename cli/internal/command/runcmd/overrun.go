@@ -7,9 +7,9 @@ import (
 
 	"xidlab/harness"
 	"xidlab/harness/measure/oltp"
-	"xidlab/internal/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/parameter"
+	"xidlab/internal/stats"
 )
 
 // These estimates serve only the announced duration.

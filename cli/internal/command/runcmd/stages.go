@@ -16,15 +16,15 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/internal/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 	"xidlab/variants"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/core"
-	"xidlab/internal/evidence"
 	"xidlab/harness/measure/oltp"
+	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"

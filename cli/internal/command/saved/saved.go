@@ -9,7 +9,7 @@ import (
 	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/internal/measured"
-	"xidlab/internal/verdict"
+	"xidlab/harness/verdict"
 	"xidlab/variants"
 )
 

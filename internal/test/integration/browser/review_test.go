@@ -19,8 +19,8 @@ import (
 	"github.com/chromedp/chromedp"
 
 	"xidlab/harness/report"
-	"xidlab/internal/test/sample"
 	"xidlab/internal/measured"
+	"xidlab/internal/test/sample"
 	"xidlab/internal/test/scorecardtest"
 )
 

@@ -1,0 +1,204 @@
+// Package verdict decides what a run shows. [Decide] turns the samples into a [Verdict], which is a plain value without
+// sentences. The terminal, the plots, the report, the CSV table and the stored choices only print that value.
+package verdict
+
+import (
+	"slices"
+
+	"xidlab/internal/evidence"
+	"xidlab/internal/measured"
+	"xidlab/harness/verdict/rank"
+	"xidlab/internal/stats"
+)
+
+// A Verdict is everything that an output may claim about a run. A line or a figure that the run lacks is nil.
+type Verdict struct {
+	Run       *measured.Run // without the samples of the variants that violated the contract
+	Baseline  string        // "" if no variant has samples
+	Lines     []*Line       // in the order of the run
+	Standings []*Line       // those of the short table, the fastest first
+
+	Scope   Scope             // of each Line.Speedup; it is that of the choice if the baseline has run it
+	Columns map[Setting]Scope // of each Line.Columns
+	Named   []*measured.Row   // the cases that the user has named
+	OwnMix  bool              // those in the store replace its default workloads
+	Rates   []Response        // that of any variant at each rate that the user has asked for, ascending
+	Reader  *measured.Row     // the case with the longest reader
+
+	RatesFromFinal bool    // each Line.Rate is at the machine's speed during the final
+	Drift          float64 // the highest ratio of a finalist's speeds in the store's two stages, or 0 if that is small
+	RatioDrift     float64 // likewise for the ratios between finalists, if their intervals show a change
+
+	Repeat            *Repeat // set if the intervals of the tied variants leave room for a lead that matters
+	CannotTell        bool    // that holds for Gain, or all variants are tied
+	FeaturedImprecise bool    // it holds for the tied variants of Featured
+
+	Choice     measured.Choice   // the recommendation; the baseline has no part in it
+	Timestamps bool              // Choice is only among the engines with commit timestamps, since the user has one
+	Featured   measured.Choice   // among the variants with all features; it is empty unless it adds to Choice
+	Choices    []measured.Choice // every ranking, for [measured.Stages.Choices]
+
+	Leader     *Line // the first of Choice
+	Challenger *Line // the best variant other than the baseline
+	OtherClass *Line // the best with xids if Timestamps is set, and otherwise the best without
+	Own        *Line // the user's first design, unless the user has named a baseline or it is that
+
+	Gain     *Figure // of Challenger over the baseline
+	WithWork *Figure // likewise, with [TypicalWork] added to each transaction
+	Fewer    *Figure // likewise, the lowest with fewer workers; only for a value of a sweep
+	OverOwn  *Figure // of Leader over Own
+	WithXids *Figure // of OtherClass over Leader, if Timestamps is set
+	Worst    *Figure // the lowest of Leader over any other design in any case of Choice
+	Outside  *Figure // likewise in the other cases, if that is lower still
+
+	StoreCases []*Figure // each variant over the baseline in each case of the store stage, by ascending workers
+	StoreMeans []*Figure // the geometric means of those, for each number of workers that has several cases
+
+	WorkTies bool // WithWork shows no clear difference
+
+	Garbage []Garbage    // of Challenger and of the baseline, or nil if they are alike
+	Modes   []Mode       // only for a run of one variant
+	Changes []ModeChange // between those
+
+	CommitTimes []CommitTime  // for each case of the user's mix in the store, if the system reports CPU time
+	ManyCores   *OpenQuestion // for xbench predict
+
+	Swept  bool       // the user's workloads have several values of a parameter, and only Values mean anything
+	Values []*Verdict // for each of those values, or else for each point of the curve over work
+}
+
+// A Line is the result of one variant.
+type Line struct {
+	Variant string
+	evidence.DesignFacts
+	Users     bool // the design is not built in
+	Failed    bool // it violated the contract, and has no figures
+	Check     *measured.Check
+	Endurance *measured.Endurance
+
+	Speedup   *Figure // over the baseline
+	Rate      float64 // in the scope of Speedup
+	Derived   bool    // Rate is scaled to the final, which this variant has not run
+	Columns   map[Setting]*Figure
+	Client    *Response            // on the store, at the lowest rate
+	Responses map[float64]Response // by the rates that the user has asked for
+	Held      *measured.Row        // its case of Verdict.Reader
+	Slowed    *Figure              // its throughput there over that without the reader
+
+	Wins, Tied bool // it is recommended or leads; it has not lost to the fastest
+	Marked     bool // it gets a colour, as the choice or as a design of the user's
+	Folded     bool // the default variant of its design stands for it
+
+	means map[Setting]rank.Entry
+	final rank.Entry
+}
+
+// A Figure is the throughput of one variant divided by that of another, with the scope in which that ratio holds.
+type Figure struct {
+	stats.Summary
+	Scope
+	Of, Over    string
+	Base        float64 // the median throughput of Over
+	Transaction float64 // of a Line.Speedup in the store: the CPU time of a commit in ns, unless it waits for a log
+	Unreliable  bool    // external load has touched most samples of most cases
+}
+
+// A Scope says what was measured.
+type Scope struct {
+	Settings []Setting
+	Cases    []*measured.Row // a row of each case, which has its workload, workers and mode
+	CPUs     int             // that the cases could keep busy
+}
+
+// InStore reports whether the scope has only the store.
+func (s Scope) InStore() bool { return slices.Equal(s.Settings, []Setting{Store}) }
+
+// OnStage reports whether the scope is that of the store's default workloads.
+func (v *Verdict) OnStage(s Scope) bool { return s.InStore() && !v.OwnMix }
+
+// A Setting is a column of speed-ups, by its name in [measured.Choice].
+type Setting = string
+
+const (
+	Alone    Setting = "alone" // the manager's own workloads, with plain calls
+	Trace    Setting = "trace"
+	Sessions Setting = "sessions" // the manager's own workloads, through sessions
+	Store    Setting = "store"
+)
+
+// Settings has them all, in the order of the table.
+var Settings = []Setting{Alone, Trace, Sessions, Store}
+
+// The values of [measured.Choice.Outcome]. A run stores only the first three.
+const (
+	Decided, AllTie, FewSamples    = "decided", "all-tie", "few-samples"
+	Incomplete, NothingShared      = "incomplete", "nothing-shared"
+	NoneLeft, OneLeft, OneMeasured = "none-left", "one-left", "one-measured"
+)
+
+// A Status is the result of a check or of an endurance run. It is "" if that stage did not run.
+type Status string
+
+const (
+	Passed, Vacuous, Violated        Status = "pass", "vacuous", "VIOLATION"
+	Steady, Grows, Stalls, Undecided Status = "steady", "grows", "stalls", "undecided"
+)
+
+// Checked returns the status of the variant's correctness.
+func (l *Line) Checked() Status {
+	switch {
+	case l.Failed:
+		return Violated
+	case l.Check == nil:
+		return ""
+	case !l.Check.Passed():
+		return Vacuous
+	}
+	return Passed
+}
+
+// Health returns the status of the variant's endurance run.
+func (l *Line) Health() Status {
+	switch e := l.Endurance; {
+	case e == nil:
+		return ""
+	case e.Grows, e.Capped:
+		return Grows
+	case e.Stalls:
+		return Stalls
+	case e.Short:
+		return Undecided
+	}
+	return Steady
+}
+
+// Eligible reports whether the variant may be recommended.
+func (l *Line) Eligible() bool { return !l.Failed && l.Health() != Grows && l.Health() != Stalls }
+
+// InFinal reports whether the variant's figure in the store is from the final.
+func (l *Line) InFinal() bool { return l.final.Rates != nil }
+
+// Line returns the line of a variant, or nil.
+func (v *Verdict) Line(variant string) *Line {
+	return first(v.Lines, func(l *Line) bool { return l.Variant == variant })
+}
+
+// Names returns the variants of the lines.
+func Names(lines []*Line) (names []string) {
+	for _, l := range lines {
+		names = append(names, l.Variant)
+	}
+	return names
+}
+
+// Only returns the elements that keep selects.
+func Only[T *Line | *measured.Row | rank.Case | string](list []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(x T) bool { return !keep(x) })
+}
+
+func first(lines []*Line, wanted func(*Line) bool) *Line {
+	if i := slices.IndexFunc(lines, wanted); i >= 0 {
+		return lines[i]
+	}
+	return nil
+}
