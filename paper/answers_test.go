@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	ranking "xidlab/harness/verdict"
+	"xidlab/harness/verdict/scaling"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scaling"
 	"xidlab/internal/stats"
 	"xidlab/internal/test/scorecardtest"
-	ranking "xidlab/harness/verdict"
 )
 
 // TestAnswers changes the stored results behind the README's table. TestTexts checks the table of the unchanged ones.

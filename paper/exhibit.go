@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
+	ranking "xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	ranking "xidlab/harness/verdict"
 )
 
 // An exhibit is a figure or a table of a text, which others refer to by number.

@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"xidlab/harness/explore"
-	"xidlab/internal/format"
 	"xidlab/harness/verdict/scaling"
 	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/format"
 )
 
 // outputVerbs are those that show what a command printed, as it printed it.

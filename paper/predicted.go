@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"xidlab/harness/report"
+	"xidlab/harness/verdict/scaling"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
-	"xidlab/harness/verdict/scaling"
 )
 
 func predictionVerbs() map[string]verb {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strconv"
 
-	"xidlab/internal/format"
 	ranking "xidlab/harness/verdict"
+	"xidlab/internal/format"
 )
 
 // scorecardVerbs are those about the scorecard and the endurance runs.

@@ -13,10 +13,10 @@ import (
 	"strings"
 
 	"xidlab/harness/result"
+	ranking "xidlab/harness/verdict"
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	ranking "xidlab/harness/verdict"
 )
 
 // A store is the results that the texts speak of: runs of one machine, and evidence, which

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/verdict/costs"
 	"xidlab/harness/report"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/variants"

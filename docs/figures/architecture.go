@@ -27,8 +27,8 @@ var stages = []struct {
 		{"one decision", []string{"harness/verdict"}},
 	}},
 	{"outputs", []block{
-		{"text and CSV", []string{"harness/verdict/scorecard", "cli/internal/sheet"}},
-		{"plots and report", []string{"harness/plot", "harness/report"}},
+		{"text and CSV", []string{"harness/verdict/scorecard", "harness/report/sheet"}},
+		{"plots and report", []string{"harness/report/plot", "harness/report"}},
 	}},
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
 )
 
 // A drawing is a figure as a page needs it.

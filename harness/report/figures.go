@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

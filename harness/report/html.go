@@ -13,7 +13,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
 )
 
 //go:embed page.html

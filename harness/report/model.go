@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"

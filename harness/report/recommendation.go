@@ -5,11 +5,11 @@ import (
 	"strconv"
 	"time"
 
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/harness/verdict/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scorecard"
-	"xidlab/harness/verdict"
 )
 
 // recommend fills the first screen from the main run.

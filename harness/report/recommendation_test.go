@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"xidlab/harness/result"
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/test/sample"
-	"xidlab/harness/verdict"
 )
 
 var three = map[string]float64{"rwmutex": 90, "sharded": 50, "epoch": 20}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
 	"xidlab/internal/format"
 )
 

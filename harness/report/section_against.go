@@ -3,9 +3,9 @@ package report
 import (
 	"slices"
 
+	"xidlab/harness/verdict/rank"
 	"xidlab/harness/verdict/summary"
 	"xidlab/internal/format"
-	"xidlab/harness/verdict/rank"
 )
 
 // rival is the design that the others are compared with directly.

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict"
 	"xidlab/harness/workload"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict"
 )
 
 func (m *model) otherRuns() *Section {

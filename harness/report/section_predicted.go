@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
+	"xidlab/harness/verdict/scaling"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
-	"xidlab/harness/verdict/scaling"
 )
 
 // predicted shows the newest prediction. It has no part in the recommendation.

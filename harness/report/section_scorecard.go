@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/verdict/scorecard"
 	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
 )
 
 // An opening is the part of a report that only a run with a ranking has.

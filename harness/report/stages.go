@@ -3,10 +3,10 @@ package report
 import (
 	"slices"
 
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scorecard"
-	"xidlab/harness/verdict"
 )
 
 // shortPasses returns the verdicts of the checks that r passed with the code in designs.

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
-	"xidlab/harness/verdict"
 )
 
 func TestOpensWithScorecard(t *testing.T) {

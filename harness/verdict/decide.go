@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/rank"
 )
 
 // Decide returns the verdict of r. It returns nil if r ranks nothing, as a run with -costs or -pace does.

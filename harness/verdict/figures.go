@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
-	"xidlab/harness/verdict/rank"
 	"xidlab/internal/stats"
 )
 

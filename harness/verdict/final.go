@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/internal/measured"
 	"xidlab/harness/verdict/rank"
+	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 )
 

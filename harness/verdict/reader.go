@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
-	"xidlab/harness/verdict/rank"
 	"xidlab/internal/stats"
 )
 

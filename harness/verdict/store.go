@@ -4,8 +4,8 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/internal/measured"
 	"xidlab/harness/verdict/rank"
+	"xidlab/internal/measured"
 )
 
 // readStoreStage computes the speed-ups in the single cases of the store stage, and their means.

@@ -7,9 +7,9 @@ import (
 	"strconv"
 
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
-	"xidlab/harness/verdict/rank"
 	"xidlab/internal/stats"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"math"
 
-	"xidlab/internal/measured"
 	"xidlab/harness/verdict/rank"
+	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 )
 

@@ -5,9 +5,9 @@ package verdict
 import (
 	"slices"
 
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/rank"
 	"xidlab/internal/stats"
 )
 

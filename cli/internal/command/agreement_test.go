@@ -13,20 +13,20 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/sheet"
+	"xidlab/harness/report/sheet"
 	"xidlab/harness"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/test/sample"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
-	"xidlab/harness/verdict"
 )
 
 // chosenInCSV returns the variants that the table marks, by the value of a sweep.

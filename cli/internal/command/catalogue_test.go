@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"xidlab/harness/check"
-	"xidlab/harness/verdict/compare"
 	"xidlab/harness/measure/workloads"
+	"xidlab/harness/verdict/compare"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 )

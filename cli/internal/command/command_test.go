@@ -17,7 +17,7 @@ import (
 
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/harness/measure/workloads"
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
 	"xidlab/harness/workload"

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/verdict/compare"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict/compare"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"

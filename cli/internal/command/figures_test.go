@@ -7,14 +7,14 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/sheet"
-	"xidlab/harness/plot"
+	"xidlab/harness/report/sheet"
+	"xidlab/harness/report/plot"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
-	"xidlab/harness/verdict"
 )
 
 // plotted has the text of each point, by its plot, its place and its line.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
 	"xidlab/internal/exit"
 	"xidlab/internal/pin"
 	"xidlab/variants"

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/harness/verdict/costs"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/sample"

@@ -12,12 +12,12 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
-	"xidlab/harness/verdict"
 	"xidlab/variants"
 )
 

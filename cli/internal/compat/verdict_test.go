@@ -10,11 +10,11 @@ import (
 
 	"xidlab/harness/report"
 	"xidlab/harness/result"
-	"xidlab/harness/verdict/summary"
+	ranking "xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"
+	"xidlab/harness/verdict/summary"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
-	ranking "xidlab/harness/verdict"
 )
 
 var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a"}

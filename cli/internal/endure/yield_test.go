@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
-	"xidlab/harness/verdict/rank"
 	"xidlab/variants/epoch"
 )
 

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"io"
 
+	"xidlab/harness/verdict/scaling"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scaling"
 )
 
 // Prediction prints a table of predicted throughput for each workload of f.

@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/mutationtest"
 	"xidlab/internal/test/sample"
 	"xidlab/internal/test/scorecardtest"
-	"xidlab/harness/verdict"
 )
 
 var runMutants = flag.Bool("mutants", false, "run the tests against each mutant of the ranking")

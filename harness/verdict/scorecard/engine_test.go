@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/measured"
 	"xidlab/harness/verdict"
+	"xidlab/internal/measured"
 )
 
 // withCPUTime gives the rows 1, 2, 3 µs and so on.

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
-	"xidlab/harness/verdict"
 )
 
 // ownFigures prints every figure of v that is no speed-up over the baseline.

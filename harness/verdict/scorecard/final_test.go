@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 	"xidlab/internal/test/scorecardtest"
-	"xidlab/harness/verdict"
 )
 
 type speeds map[string]float64

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict"
 )
 
 var refusals = map[string]string{

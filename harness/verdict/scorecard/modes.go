@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
-	"xidlab/internal/format"
 	"xidlab/harness/verdict"
+	"xidlab/internal/format"
 )
 
 // opensWithChange reports whether the first of [changes] is the headline. The memory of a long reader would precede it.

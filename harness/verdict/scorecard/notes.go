@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/rank"
-	"xidlab/harness/verdict"
 )
 
 // Warnings returns everything about this run that limits its verdict or its short table. Every output has them all.

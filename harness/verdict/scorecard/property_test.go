@@ -10,12 +10,12 @@ import (
 	"sync"
 	"testing"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testsize"
-	"xidlab/harness/verdict"
 )
 
 // ratios returns the throughput of a over that of b in each round. It takes the geometric mean of the cases of a

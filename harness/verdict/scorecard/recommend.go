@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
-	"xidlab/harness/verdict/rank"
-	"xidlab/harness/verdict"
 )
 
 // Recommendation returns the verdict in paragraphs. The first gives the choice and its gain, and can be quoted alone.

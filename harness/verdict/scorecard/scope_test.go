@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict"
 )
 
 func TestAFigureIsNeverQuotedWithoutSamples(t *testing.T) {

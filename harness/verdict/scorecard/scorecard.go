@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict"
 )
 
 // Text returns the verdict, the short table and the warnings for a terminal with this many columns. With details, the

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
-	"xidlab/harness/verdict"
 )
 
 func TestText(t *testing.T) {

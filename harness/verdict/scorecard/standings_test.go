@@ -6,10 +6,10 @@ import (
 	"testing"
 
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
-	"xidlab/harness/verdict"
 )
 
 // defaultRun returns a new run in which the store stage decides.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/measured"
 	"xidlab/harness/verdict"
+	"xidlab/internal/measured"
 )
 
 // otherRule makes each stored ranking choose its slowest variant, as a release with another rule might have.

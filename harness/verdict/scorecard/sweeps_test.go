@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
-	"xidlab/harness/verdict"
 )
 
 func sweeps(r *measured.Run) []verdict.Sweep { return verdict.Sweeps(r, verdict.Decide(r)) }

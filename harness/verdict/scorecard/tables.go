@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict"
 )
 
 // A Table selects some columns of some lines of a verdict.

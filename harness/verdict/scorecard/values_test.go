@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/summary"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict"
 )
 
 // withClasses adds the built-in engine with commit timestamps, and two of a user's.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/rank"
 	"xidlab/internal/stats"
 )
 

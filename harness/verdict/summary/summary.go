@@ -11,9 +11,9 @@ import (
 	"math"
 	"slices"
 
+	"xidlab/harness/verdict/rank"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/rank"
 	"xidlab/internal/stats"
 )
 

@@ -133,7 +133,7 @@ harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
 harness/result             : core harness/* internal/cgroup internal/format internal/textfile internal/limit
 harness/verdict/summary            : harness/* internal/format harness/verdict/rank
-harness/plot               : harness/* internal/format harness/measure/oltp harness/verdict/scorecard harness/verdict internal/parameter harness/verdict/scaling
+harness/report/plot               : harness/* internal/format harness/measure/oltp harness/verdict/scorecard harness/verdict internal/parameter harness/verdict/scaling
 harness/report             : harness/* internal/format harness/measure/oltp harness/verdict/scorecard harness/verdict internal/tabulate harness/verdict/scaling
 harness/workload           : internal/horizon core harness/* internal/format internal/lag harness/measure/oltp/cpuwork internal/parameter
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/lag internal/textfile internal/limit
@@ -150,7 +150,7 @@ cli/internal/limits        : internal/cgroup
 cli/internal/cpuload       : cli/internal/limits internal/pin
 cli/internal/endure        : core internal/pin harness/result internal/horizon internal/lag internal/lifecycle
 harness/check/internal/scale         : core internal/calllog internal/horizon internal/lifecycle internal/stack
-cli/internal/sheet         : harness/result internal/stats internal/format harness/measure/oltp internal/parameter harness/verdict/rank harness/verdict/scorecard harness/verdict
+harness/report/sheet         : harness/result internal/stats internal/format harness/measure/oltp internal/parameter harness/verdict/rank harness/verdict/scorecard harness/verdict
 harness/measure/workloads     : harness/* internal/format harness/measure/oltp internal/parameter
 cli/internal/render        : harness/measure/workloads core/coretest internal/calllog harness harness/* internal/format harness/measure/oltp internal/parameter harness/verdict/scaling
 harness/explore/search        : core core/coretest core/coretest/starvation internal/format internal/horizon harness/explore/internal/progen internal/sched internal/stack harness/explore/internal/stall variants harness/* internal/parameter internal/textfile internal/limit
@@ -217,9 +217,9 @@ func TestLayersComplain(t *testing.T) {
 		{"variants/epoch/x.go", `package epoch; import "xidlab/variants/rwmutex"`, "variants/epoch may not import variants/rwmutex"},
 		{"variants/epoch/internal/guards/x.go", `package guards; import "xidlab/variants/epoch/internal/commitlog"`, "guards may not import"},
 		{"variants/epoch/x.go", `package epoch; import "sync/atomic"`, "import xidlab/internal/sync/atomic"},
-		{"harness/plot/x.go", `package plot; import "xidlab/variants"`, "harness/plot may not import variants"},
+		{"harness/report/plot/x.go", `package plot; import "xidlab/variants"`, "harness/report/plot may not import variants"},
 		{"stray/x.go", `package stray`, "stray is in no layer"},
-		{"cli/internal/command/plotcmd/x.go", `package plotcmd; import "xidlab/harness/plot"`, ""},
+		{"cli/internal/command/plotcmd/x.go", `package plotcmd; import "xidlab/harness/report/plot"`, ""},
 	} {
 		got := strings.Join(checkFile(c.name, []byte(c.source)), "\n")
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {

@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scorecard"
-	"xidlab/internal/test/scorecardtest"
 	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/measured"
+	"xidlab/internal/test/scorecardtest"
 )
 
 // Medians of ratios are not transitive: a is ahead of b over rwmutex, but behind it over b.

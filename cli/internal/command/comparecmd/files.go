@@ -7,8 +7,8 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/saved"
-	"xidlab/harness/verdict/compare"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict/compare"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/textfile"

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
+	ranking "xidlab/harness/verdict"
 	"xidlab/harness/verdict/compare"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	ranking "xidlab/harness/verdict"
 )
 
 // A finding compares the workloads stage, and beside it the store stage. Each has its own joint confidence, so the

@@ -13,15 +13,15 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/command/saved"
-	"xidlab/cli/internal/sheet"
-	"xidlab/harness/plot"
+	"xidlab/harness/report/sheet"
+	"xidlab/harness/report/plot"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scorecard"
-	"xidlab/harness/verdict"
 )
 
 // plotFlags are the flags of xbench plot.

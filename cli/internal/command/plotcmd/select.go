@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/command/base"
+	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
-	"xidlab/harness/verdict"
 )
 
 // headlineMode is the value of -mode that matches every mode, so that the one with the highest rank is taken.

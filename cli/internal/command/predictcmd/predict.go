@@ -19,7 +19,7 @@ import (
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/measure/workloads"
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/build"

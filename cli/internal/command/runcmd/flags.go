@@ -11,10 +11,10 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/harness/verdict/costs"
 	"xidlab/harness/measure/oltp"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/measured"
 )
 

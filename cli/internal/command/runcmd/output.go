@@ -10,16 +10,16 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/render"
-	"xidlab/harness/verdict/costs"
-	"xidlab/harness/plot"
+	"xidlab/harness/report/plot"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/costs"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/harness/verdict/summary"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scorecard"
-	"xidlab/harness/verdict"
 )
 
 // present writes the report and the plots if draw is set, and then prints the run.

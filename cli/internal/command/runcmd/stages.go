@@ -17,6 +17,7 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict"
 	"xidlab/harness/workload"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
@@ -24,7 +25,6 @@ import (
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
-	"xidlab/harness/verdict"
 	"xidlab/variants"
 )
 

@@ -9,10 +9,10 @@ import (
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict"
 	"xidlab/harness/workload"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/stats"
-	"xidlab/harness/verdict"
 	"xidlab/variants"
 )
 

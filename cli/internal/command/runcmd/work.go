@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict"
 	"xidlab/harness/workload"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"
-	"xidlab/harness/verdict"
 )
 
 // The points of the curve. A transaction of Badger in memory takes 20 to 100 µs.

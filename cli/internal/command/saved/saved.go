@@ -8,8 +8,8 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/harness/report"
 	"xidlab/harness/result"
-	"xidlab/internal/measured"
 	"xidlab/harness/verdict"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 )
 

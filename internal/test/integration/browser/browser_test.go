@@ -19,8 +19,8 @@ import (
 	"github.com/chromedp/cdproto/network"
 	"github.com/chromedp/chromedp"
 
-	"xidlab/harness/verdict/costs"
 	"xidlab/harness/report"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/test/sample"
 )
 

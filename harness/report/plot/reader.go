@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
-	"xidlab/harness/verdict"
 )
 
 // reader draws the throughput and the old versions beside a reader that stays open. The throughput has the same

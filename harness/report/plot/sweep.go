@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"xidlab/harness/measure/oltp"
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
-	"xidlab/harness/verdict/scorecard"
-	"xidlab/harness/verdict"
 )
 
 // sweep draws the throughput and the speed-ups against each parameter that has several values. The kind cost

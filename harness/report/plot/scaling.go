@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strconv"
 
-	"xidlab/internal/measured"
 	"xidlab/harness/verdict"
+	"xidlab/internal/measured"
 )
 
 const (

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/internal/parameter"
 	"xidlab/harness/verdict"
+	"xidlab/internal/parameter"
 )
 
 // A valueAxis has a place for each value of a parameter.

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testsize"
-	"xidlab/harness/verdict"
 )
 
 func TestMainPlotPrintsTheVerdict(t *testing.T) {

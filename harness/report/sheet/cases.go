@@ -8,12 +8,12 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/internal/measured"
-	"xidlab/internal/parameter"
+	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/rank"
 	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/measured"
+	"xidlab/internal/parameter"
 	"xidlab/internal/stats"
-	"xidlab/harness/verdict"
 )
 
 // A record is one row of the table.

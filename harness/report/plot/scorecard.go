@@ -5,9 +5,9 @@ import (
 	"strings"
 
 	"xidlab/harness/measure/oltp"
-	"xidlab/internal/format"
-	"xidlab/harness/verdict/scorecard"
 	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/format"
 )
 
 // speedups is the figure of a chart of throughput ratios.

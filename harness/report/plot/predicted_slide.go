@@ -8,9 +8,9 @@ import (
 
 	"gonum.org/v1/plot/vg"
 
+	"xidlab/harness/verdict/scaling"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
-	"xidlab/harness/verdict/scaling"
 )
 
 // coincide is the ratio within which two predicted curves become one line of a slide.

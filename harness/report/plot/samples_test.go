@@ -8,9 +8,9 @@ import (
 
 	"gonum.org/v1/plot/vg"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict"
 )
 
 // repeated gives each case so many samples.

@@ -11,8 +11,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"xidlab/internal/evidence"
 	"xidlab/harness/verdict/scaling"
+	"xidlab/internal/evidence"
 )
 
 // KindPredicted is the Kind of the charts of a prediction.

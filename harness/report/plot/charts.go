@@ -12,9 +12,9 @@ import (
 
 	gonum "gonum.org/v1/plot"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/harness/verdict"
 )
 
 // Charts returns the plots of a run, for each of the [Kinds] that the run has data for. It ignores

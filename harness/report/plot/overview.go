@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/summary"
 	"xidlab/internal/format"
-	"xidlab/harness/verdict"
 )
 
 // store draws the speed-ups in the cases of the store stage.
