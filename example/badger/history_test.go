@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"sync"
@@ -16,7 +18,8 @@ import (
 
 	"example.com/badger/internal/managed"
 
-	"xidlab/harness/internal/isolation"
+	"xidlab/harness/check"
+	"xidlab/harness/check/survey"
 )
 
 // A recorder runs transactions on a Badger on disk, and records their history.
@@ -31,17 +34,29 @@ type recorder struct {
 
 	clock   atomic.Int64 // numbers the versions, and the beginnings and ends of transactions
 	mu      sync.Mutex
-	history isolation.History
+	rows    uint32
+	history []transaction
+}
+
+type transaction struct {
+	invoked, completed int64
+	aborted            bool
+	ops                []op
+}
+
+// An op names its kind as the text form of a history does.
+type op struct {
+	kind    string
+	row     uint32
+	version int64 // that it has read or written; 0 is the initial one
+	gone    bool  // it has read a delete
 }
 
 func rowKey(row uint32) []byte   { return fmt.Appendf(nil, "row%d", row) }
 func labelKey(row uint32) []byte { return fmt.Appendf(nil, "label%d", row) }
 
 func record(t *testing.T, m manager, rows uint32) *recorder {
-	r := &recorder{t: t, m: m, dir: t.TempDir()}
-	for row := range rows {
-		r.history.Keys = append(r.history.Keys, isolation.Key{Name: string(rowKey(row))})
-	}
+	r := &recorder{t: t, m: m, dir: t.TempDir(), rows: rows}
 	r.open()
 	t.Cleanup(func() { r.must(r.db.Close()) })
 	return r
@@ -64,15 +79,15 @@ func (r *recorder) reopen() {
 	r.open()
 }
 
-func read(row uint32) isolation.Op   { return isolation.Op{Kind: isolation.ReadRegister, Key: row} }
-func write(row uint32) isolation.Op  { return isolation.Op{Kind: isolation.Write, Key: row} }
-func remove(row uint32) isolation.Op { return isolation.Op{Kind: isolation.Delete, Key: row} }
+func read(row uint32) op   { return op{kind: "read", row: row} }
+func write(row uint32) op  { return op{kind: "write", row: row} }
+func remove(row uint32) op { return op{kind: "delete", row: row} }
 
 // run records one transaction, which changes each row at most once. It calls beforeCommit after the operations.
-func (r *recorder) run(beforeCommit func(), ops ...isolation.Op) isolation.Status {
-	x, transact := isolation.Txn{Level: isolation.Serializable, Ops: ops, Invoked: r.clock.Add(1)}, r.db.View
+func (r *recorder) run(beforeCommit func(), ops ...op) (aborted bool) {
+	x, transact := transaction{ops: ops, invoked: r.clock.Add(1)}, r.db.View
 	for _, op := range ops {
-		if op.Kind != isolation.ReadRegister {
+		if op.kind != "read" {
 			transact = r.db.Update
 		}
 	}
@@ -83,43 +98,44 @@ func (r *recorder) run(beforeCommit func(), ops ...isolation.Op) isolation.Statu
 		beforeCommit()
 		return err
 	})
-	if x.Completed = r.clock.Add(1); errors.Is(err, badgerdb.ErrConflict) {
-		x.Status = isolation.Aborted
+	if x.completed = r.clock.Add(1); errors.Is(err, badgerdb.ErrConflict) {
+		x.aborted = true
 	} else if err != nil {
 		r.t.Error(err)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.history.Txns = append(r.history.Txns, x)
-	return x.Status
+	r.history = append(r.history, x)
+	return x.aborted
 }
 
-func (r *recorder) do(txn *badgerdb.Txn, op *isolation.Op) error {
-	row, label := rowKey(op.Key), labelKey(op.Key)
-	if op.Kind == isolation.ReadRegister {
+func (r *recorder) do(txn *badgerdb.Txn, op *op) error {
+	row, label := rowKey(op.row), labelKey(op.row)
+	if op.kind == "read" {
 		version, err := get(txn, row)
 		if errors.Is(err, badgerdb.ErrKeyNotFound) {
 			if version, err = get(txn, label); errors.Is(err, badgerdb.ErrKeyNotFound) {
 				return nil // the initial version
 			}
-			op.Gone = true
+			op.gone = true
 		}
-		op.Value = int64(version)
+		op.version = int64(version)
 		return err
 	}
-	op.Value = r.clock.Add(1)
-	version := encode(uint64(op.Value))
-	if op.Kind == isolation.Delete {
+	op.version = r.clock.Add(1)
+	version := encode(uint64(op.version))
+	if op.kind == "delete" {
 		return cmp.Or(txn.Delete(row), txn.Set(label, version))
 	}
 	return cmp.Or(txn.Set(row, version), txn.Set(label, version))
 }
 
-// judge reads every row after a restart, and decides whether the history is strictly serializable.
-func (r *recorder) judge() isolation.Judgment {
+// judge reads every row after a restart, and decides whether the history is strictly serializable. It uses
+// the checker of xbench check -isolation, and returns its report.
+func (r *recorder) judge() (report string, err error) {
 	r.reopen()
 	replaced := map[int64]int64{} // by version
-	for row := range uint32(len(r.history.Keys)) {
+	for row := range r.rows {
 		r.run(func() {}, read(row))
 		r.must(r.db.View(func(txn *badgerdb.Txn) error {
 			it := txn.NewKeyIterator(labelKey(row), badgerdb.DefaultIteratorOptions)
@@ -136,24 +152,46 @@ func (r *recorder) judge() isolation.Judgment {
 			return nil
 		}))
 	}
-	for _, x := range r.history.Txns {
-		for i, op := range x.Ops {
-			if op.Kind != isolation.ReadRegister && x.Status == isolation.Committed {
-				x.Ops[i].Over, x.Ops[i].Knew = replaced[op.Value], true
-			}
-		}
+	text := []byte("xidlab isolation 1\n")
+	for i, x := range r.history {
+		text = fmt.Appendf(text, "T%d process %[1]d at %d %d %s\n", i+1, x.invoked, x.completed, x.text(replaced))
 	}
-	v, err := isolation.Check(&r.history)
-	r.must(err)
-	return v.Judge(isolation.Model{Level: isolation.Serializable, Order: isolation.RealTimeOrder})
+	var out strings.Builder
+	dir := r.t.TempDir()
+	file := filepath.Join(dir, "history.txt")
+	r.must(os.WriteFile(file, text, 0o666))
+	_, err = survey.Files([]string{file}, "strict-serializable", check.Output{Out: &out, Dir: dir})
+	return out.String(), err
+}
+
+// text returns the outcome and the operations of x. replaced has the predecessor of each committed version.
+func (x transaction) text(replaced map[int64]int64) string {
+	name := func(version int64) string {
+		if version == 0 {
+			return "initial"
+		}
+		return fmt.Sprint(version)
+	}
+	var ops []string
+	for _, op := range x.ops {
+		text := fmt.Sprintf("%s %s ", op.kind, rowKey(op.row))
+		if op.gone {
+			text += "gone "
+		}
+		if text += name(op.version); op.kind != "read" && !x.aborted {
+			text += " over " + name(replaced[op.version])
+		}
+		ops = append(ops, text)
+	}
+	if x.aborted {
+		return "aborted: " + strings.Join(ops, ", ")
+	}
+	return "committed: " + strings.Join(ops, ", ")
 }
 
 func (r *recorder) requireSerializable() {
-	if j := r.judge(); j.Outcome != isolation.Kept {
-		r.t.Errorf("strict serializability is %v: %s", j.Outcome, j.Reason)
-		for _, a := range j.Anomalies {
-			r.t.Logf("%s:\n%s", a.Name(), strings.Join(a.Because, "\n"))
-		}
+	if report, err := r.judge(); err != nil {
+		r.t.Errorf("%v\n%s", err, report)
 	}
 }
 
@@ -171,7 +209,7 @@ func TestRandomHistories(t *testing.T) {
 						for range transactions {
 							a := rng.Uint32N(rows)
 							b := (a + 1 + rng.Uint32N(rows-1)) % rows
-							shapes := [][]isolation.Op{
+							shapes := [][]op{
 								{write(a)}, {remove(a)}, {write(a), remove(b)}, {read(a), write(a)},
 								{read(a), remove(a)}, {read(a), read(b), write(b)}, {read(a), read(b)},
 							}
@@ -220,8 +258,8 @@ func (e unordered) CommitOrdered(step func(ts uint64) error, apply func(ts uint6
 }
 
 // raceDelete records a delete beside a read-modify-write of its row. The delete obtains the lower timestamp, but its
-// apply runs last. It returns the outcome of the read-modify-write.
-func raceDelete(t *testing.T, m manager, mutant bool) (*recorder, isolation.Status) {
+// apply runs last. It reports whether the read-modify-write has aborted.
+func raceDelete(t *testing.T, m manager, mutant bool) (_ *recorder, aborted bool) {
 	var hold atomic.Pointer[func()]
 	held, applied := make(chan struct{}), make(chan struct{}, 3)
 	if start := m.start; start != nil {
@@ -245,7 +283,7 @@ func raceDelete(t *testing.T, m manager, mutant bool) (*recorder, isolation.Stat
 		<-applied // the read-modify-write
 	}))
 	deleted := make(chan struct{})
-	status := r.run(func() {
+	aborted = r.run(func() {
 		go func() { r.run(func() {}, remove(0)); close(deleted) }()
 		select {
 		case <-held:
@@ -253,14 +291,14 @@ func raceDelete(t *testing.T, m manager, mutant bool) (*recorder, isolation.Stat
 		}
 	}, read(0), write(0))
 	<-deleted
-	return r, status
+	return r, aborted
 }
 
 func TestDeleteIsNotUndone(t *testing.T) {
 	for _, m := range managers {
 		t.Run(m.name, func(t *testing.T) {
-			r, status := raceDelete(t, m, false)
-			if r.requireSerializable(); status != isolation.Aborted {
+			r, aborted := raceDelete(t, m, false)
+			if r.requireSerializable(); !aborted {
 				t.Error("the read-modify-write has committed over the delete")
 			}
 		})
@@ -270,9 +308,8 @@ func TestDeleteIsNotUndone(t *testing.T) {
 func TestUnorderedCommitsAreCaught(t *testing.T) {
 	for _, m := range managers[watermarks:] {
 		r, _ := raceDelete(t, m, true)
-		j := r.judge()
-		if j.Outcome != isolation.Violated || j.Anomalies[0].Phenomenon != isolation.LostUpdate {
-			t.Errorf("%s: the checker finds %+v", m.name, j)
+		if report, err := r.judge(); err == nil || !strings.Contains(report, "lost update") {
+			t.Errorf("%s: the checker finds %v\n%s", m.name, err, report)
 		}
 	}
 }

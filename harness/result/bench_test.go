@@ -110,7 +110,7 @@ func TestBenchReadable(t *testing.T) {
 // TestBenchOrder: benchstat compares with the first column that it meets.
 func TestBenchOrder(t *testing.T) {
 	r := sampleRun()
-	rows := benchRows(r)
+	rows := benchRows(&r)
 	if len(rows) != len(r.Rows) {
 		t.Fatalf("%d of %d rows", len(rows), len(r.Rows))
 	}

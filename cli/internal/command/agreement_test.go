@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/report/sheet"
 	"xidlab/harness"
 	"xidlab/harness/report"
+	"xidlab/harness/report/sheet"
 	"xidlab/harness/result"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"

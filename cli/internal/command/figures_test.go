@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/report/sheet"
 	"xidlab/harness/report/plot"
+	"xidlab/harness/report/sheet"
 	"xidlab/harness/result"
 	"xidlab/harness/verdict"
 	"xidlab/internal/measured"

@@ -70,7 +70,7 @@ func TestReport(t *testing.T) {
 		{"the newest of each kind", nil, exit.OK, "Choose epoch:", "", []string{file, costsFile, evidence}, "20260101T030405Z"},
 		{"a folder", []string{filepath.Dir(file)}, exit.OK, "Choose epoch:", "", []string{file, costsFile, evidence}, "20260101T030405Z"},
 		{"files in any mix", []string{evidence, file, strings.TrimSuffix(file, ".json") + ".bench"}, exit.OK, "Choose epoch:", "", []string{file, evidence}, filepath.Base(costsFile)},
-		{"only costsFile", []string{costs}, exit.OK, "No recommendation", "", []string{costs}, ""},
+		{"only costsFile", []string{costsFile}, exit.OK, "No recommendation", "", []string{costsFile}, ""},
 		{"two machines", []string{file, foreign}, exit.Usage, "", "from different machines (kernel: 6.1.0, another): make a report for each", nil, ""},
 		{"a future file", []string{file, future}, exit.Usage, "", "has schema 99", nil, ""},
 		{"no file", []string{"none.json"}, exit.Usage, "", "none.json", nil, ""},

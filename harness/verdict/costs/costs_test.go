@@ -316,7 +316,7 @@ func TestTheTable(t *testing.T) {
 	seen := map[string]bool{}
 	for _, name := range Workloads() {
 		if seen[name] {
-			t.Errorf("%s twice", l.Name())
+			t.Errorf("%s twice", name)
 		}
 		seen[l.Name()] = true
 	}
