@@ -125,7 +125,7 @@ func TestBenchOrder(t *testing.T) {
 func TestBenchConfigIsTheMachines(t *testing.T) {
 	a, b := sampleRun(), sampleRun()
 	b.Seed, b.Xbench, b.Started, b.Partial = 99, "v9", b.Started.AddDate(1, 0, 0), true
-	one, other := benchConfig(a), benchConfig(b)
+	one, other := benchConfig(&a), benchConfig(&b)
 	if !slices.EqualFunc(one, other, func(x, y benchfmt.Config) bool { return x.Key == y.Key && bytes.Equal(x.Value, y.Value) }) {
 		t.Errorf("%v differs from %v", one, other)
 	}

@@ -318,7 +318,7 @@ func TestTheTable(t *testing.T) {
 		if seen[name] {
 			t.Errorf("%s twice", name)
 		}
-		seen[l.Name()] = true
+		seen[name] = true
 	}
 }
 

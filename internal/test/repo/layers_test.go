@@ -27,8 +27,8 @@ variants         : core internal
 internal         : core variants sim
 sim              : core variants internal harness/predict
 harness/mvcc     : core internal
-harness/trace    : core internal
-harness/internal : core internal harness/mvcc harness/trace
+harness/internal : core internal harness/mvcc
+harness/trace    : core internal harness/internal
 harness/check    : core variants internal harness/internal harness/mvcc harness/trace
 harness/explore  : core variants internal harness/internal harness/check
 harness/result   : internal
