@@ -12,6 +12,7 @@ import (
 
 	"xidlab/internal/cgroup"
 	"xidlab/internal/evidence"
+	"xidlab/internal/format"
 	"xidlab/internal/pin"
 )
 
@@ -34,14 +35,14 @@ func readEnv(root fs.FS, top pin.Topology, clock pin.Clock) evidence.Env {
 	}
 	allowed := evidence.Unknown
 	if top.Allowed != nil {
-		allowed = pin.FormatCPUList(top.Allowed)
+		allowed = format.CPUList(top.Allowed)
 	}
 	r := sysReader{root}
 	return evidence.Env{
 		OS:          runtime.GOOS,
 		Arch:        runtime.GOARCH,
 		CPU:         r.model(),
-		Online:      pin.FormatCPUList(online),
+		Online:      format.CPUList(online),
 		Allowed:     allowed,
 		SMT:         top.SMT,
 		Nodes:       top.Nodes(),

@@ -16,6 +16,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/affinity"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
@@ -220,7 +221,7 @@ type wandering struct {
 }
 
 func (m wandering) Begin() core.Xid {
-	if _, err := pin.Thread(m.to); err != nil {
+	if _, err := affinity.Thread(m.to); err != nil {
 		panic(err)
 	}
 	return m.Manager.Begin()

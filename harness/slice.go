@@ -15,6 +15,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/workload"
+	"xidlab/internal/affinity"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
@@ -345,9 +346,9 @@ func panicError(p any) error {
 // pinned, and the thread ends with it.
 func (w *worker) live(ready chan<- struct{}, start <-chan struct{}, done chan<- struct{}, leave <-chan struct{}, left chan<- struct{}) {
 	defer func() { left <- struct{}{} }()
-	var pinned *pin.Pin
+	var pinned *affinity.Pin
 	if w.cpu != pin.Unknown {
-		pinned, w.pinErr = pin.Thread(w.cpu)
+		pinned, w.pinErr = affinity.Thread(w.cpu)
 		w.usage = pin.ThreadUsage()
 	}
 	ready <- struct{}{}

@@ -6,7 +6,6 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/coretest"
-	"xidlab/core/spec"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/internal/test/testsize"
@@ -66,39 +65,7 @@ func variant(t testing.TB, name string) Variant {
 	panic("unreachable")
 }
 
-// TestTraceAgreement plays the recorded PostgreSQL workload in its one global
-// order. Every commit, every rollback and every sampled visibility probe at
-// every snapshot has the specification's answer.
-//
-//ci:skip race -- It runs one goroutine.
-func TestTraceAgreement(t *testing.T) {
-	tr, err := trace.Pgbench()
-	if err != nil {
-		t.Fatal(err)
-	}
-	probes := replay.Probes{PerUse: 8, HorizonEvery: 200, Seed: 1}
-	want, err := replay.Serial(spec.New(), tr, probes)
-	if err != nil {
-		t.Fatal(err)
-	}
-	commits, rollbacks, yes, no := want.Count()
-	if commits < 1000 || rollbacks < 50 || yes < 1000 || no < 1000 {
-		t.Fatalf("%d commits, %d rollbacks, %d probes included, %d not: too little to agree on", commits, rollbacks, yes, no)
-	}
-	for _, v := range All {
-		t.Run(v.Name, func(t *testing.T) {
-			got, err := replay.Serial(v.New(), tr, probes)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if d := replay.Diff(got, want); d != "" {
-				t.Error(d)
-			}
-		})
-	}
-}
-
-// TestConcurrentReplay plays it from several workers at once, over and over;
+// TestConcurrentReplay plays the recorded PostgreSQL workload from several workers at once, over and over;
 // the workers check their own invariants (own writes seen, later ones not, the
 // horizon at or below what they hold).
 func TestConcurrentReplay(t *testing.T) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -51,8 +50,7 @@ func (c *call) serve(open func() core.Manager) {
 		work = short
 	}
 	v := variants.Variant{Name: build.VariantName(pkg, folder), New: open, Uninstrumented: os.Getenv(uncheckedVariable)}
-	if !inspect.ValidName(v.Name) ||
-		slices.ContainsFunc(inspect.Own, func(own variants.Variant) bool { return own.Name == v.Name }) {
+	if !inspect.ValidName(v.Name) || inspect.IsOwn(v.Name) {
 		v.Name = "engine"
 	}
 	serveIfWorker(v)

@@ -11,6 +11,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/timestamp"
 	"xidlab/core/xids"
+	"xidlab/internal/inspect"
 )
 
 // methods has the signatures of a type's methods, without their receivers.
@@ -31,17 +32,19 @@ func adapt[E any](newEngine func() E) (func() core.Manager, error) {
 	own, have := methodsOf[E](), methodsOf[*E]()
 	maps.Copy(have, own)
 	has := func(name string) bool { return have[name] != nil }
-	kind, want := "a core.Manager", methodsOf[core.Manager]()
+	interfaces := map[inspect.Kind]methods{
+		inspect.Manager: methodsOf[core.Manager](), inspect.Sessions: methodsOf[core.SessionManager](),
+	}
+	kind, want := "a core.Manager", interfaces[inspect.Manager]
 	var wrap func(engine value) core.SessionManager
-	switch {
-	case have.differences(want) == nil:
-	case has("Open") && !has("Begin") && !has("StartRead"):
-		kind, want = "a core.SessionManager", methodsOf[core.SessionManager]()
+	switch inspect.Recognize(has, func(k inspect.Kind) bool { return have.differences(interfaces[k]) == nil }) {
+	case inspect.Sessions:
+		kind, want = "a core.SessionManager", interfaces[inspect.Sessions]
 		wrap = func(e value) core.SessionManager { return e.Interface().(core.SessionManager) }
-	case has("StartRead") || has("EndRead") || has("Discardable"):
+	case inspect.Timestamp:
 		kind, want, wrap = "a timestamp.Engine", methodsOf[timestamp.Engine](), withTimestamps
 		maps.DeleteFunc(want, func(name string, _ reflect.Type) bool { return name == "Discardable" && !has(name) })
-	case !has("Ordered") && !has("PeekNext") || has("Sees"):
+	case inspect.Xids:
 		kind, want = "an xids.Engine", have.ofXidEngine()
 		wrap = func(e value) core.SessionManager { return withXids(e, want["Snapshot"] != nil) }
 	}

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -20,7 +22,7 @@ import (
 // mostWorkers limits the processes of the model checker, since each repeats TestMain.
 const mostWorkers = 8
 
-func serveIfWorker(v variants.Variant) { search.Serve([]variants.Variant{v}, nil) }
+func serveIfWorker(v variants.Variant) { search.Serve(os.Stdout, []variants.Variant{v}, nil) }
 
 // explore writes the report of [Explore] to w.
 func (s size) explore(c *call, v variants.Variant, w io.Writer, note func(string)) error {
@@ -43,4 +45,9 @@ func (s size) explore(c *call, v variants.Variant, w io.Writer, note func(string
 	}
 	fmt.Fprint(w, r.Verdict)
 	return r.Err
+}
+
+// kept returns the folder of the failing schedules.
+func (c *call) kept() string {
+	return filepath.Join("testdata", "xidtest", regexp.MustCompile(`[^\pL\d_/=-]`).ReplaceAllString(c.Name(), "_"))
 }

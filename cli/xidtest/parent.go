@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"os"
-	"path/filepath"
 	"regexp"
 	"runtime/debug"
 	"slices"
@@ -117,9 +116,4 @@ func (c *call) rerun() string {
 	}
 	isTesting := func(arg string) bool { return strings.HasPrefix(arg, "-test.") }
 	return format.Command(append(words, slices.DeleteFunc(slices.Clone(arguments), isTesting)...))
-}
-
-// kept returns the folder of the failing schedules.
-func (c *call) kept() string {
-	return filepath.Join("testdata", "xidtest", regexp.MustCompile(`[^\pL\d_/=-]`).ReplaceAllString(c.Name(), "_"))
 }

@@ -24,8 +24,8 @@ type Clocks struct{ all []*record.Clock }
 
 // TimeStampCounters returns the clocks of the CPUs, which must be all on which this process may run. With counter,
 // half of the recordings use the shared counter instead.
-func TimeStampCounters(cpus []int, counter bool) (Clocks, error) {
-	tsc, err := record.NewTSC(cpus)
+func TimeStampCounters(cpus []int, rate record.Ticks, counter bool) (Clocks, error) {
+	tsc, err := record.NewTSC(cpus, rate)
 	if err != nil {
 		return Clocks{}, err
 	} else if counter {

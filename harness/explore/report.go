@@ -25,7 +25,7 @@ type Report struct {
 
 	Found    string // how the execution was found (strategy, bound and number of executions), or ""
 	Seed     uint64
-	Schedule string // the schedule, in the text form that ParseSchedule reads
+	Schedule string // the schedule, in the text form that sched.ParseSchedule reads
 	Replay   string // the command that shows this execution again
 
 	// Engine is set for an engine behind an adapter, unless its calls do not show the failure. It tells the same

@@ -14,7 +14,7 @@ import (
 
 // A Result is the outcome of a search of one program on one manager.
 type Result struct {
-	Stats     Stats
+	Stats     sched.Stats
 	Histories int // distinct histories (results and call orders) checked
 
 	// Lacks names the interfaces that the program needs and the manager does not
@@ -33,9 +33,9 @@ type Violation struct {
 	Kind       string // NotLinearizable, NotSerializable, or a failure of the execution itself
 	Executions int    // the number of executions that it took to find the violation
 	Program    Program
-	Schedule   Schedule // the schedule of Program that reproduces the violation
-	Report     *Report  // the caller fills in Variant, Found, Seed and Replay
-	Cut        bool     // time ran out before Program and Schedule were fully minimised
+	Schedule   sched.Schedule // the schedule of Program that reproduces the violation
+	Report     *Report        // the caller fills in Variant, Found, Seed and Replay
+	Cut        bool           // time ran out before Program and Schedule were fully minimised
 
 	ignoresLag bool // the second search has found it; see lagIgnored
 }
@@ -135,7 +135,7 @@ func (v *Violation) Minimise(ctx context.Context, open func() core.Manager, cfg 
 
 // Replay runs one schedule of a program. The report's Failure is empty if
 // nothing is wrong.
-func Replay(open func() core.Manager, p Program, schedule Schedule) (*Report, error) {
+func Replay(open func() core.Manager, p Program, schedule sched.Schedule) (*Report, error) {
 	s, err := p.parse()
 	if err != nil {
 		return nil, fmt.Errorf("program %s: %w", p.Name, err)
@@ -171,8 +171,8 @@ func Replay(open func() core.Manager, p Program, schedule Schedule) (*Report, er
 // An explorer searches one script.
 type explorer struct {
 	*checker
-	stats   Stats
-	first   Schedule       // of the search
+	stats   sched.Stats
+	first   sched.Schedule // of the search
 	failure *sched.Failure // of the execution that was judged last
 }
 
@@ -183,7 +183,7 @@ func newExplorer(s *script, open func() core.Manager) *explorer {
 // A finding is a wrong execution.
 type finding struct {
 	kind     string
-	schedule Schedule
+	schedule sched.Schedule
 	steps    int
 	answers  string // if the execution itself did not fail
 }
@@ -232,7 +232,7 @@ func (e *explorer) judgeExecution(x *sched.Execution) string {
 
 // replay runs one schedule and describes it, in as few words as it finds while ctx
 // lasts.
-func replay(ctx context.Context, open func() core.Manager, p Program, s *script, schedule Schedule) *Report {
+func replay(ctx context.Context, open func() core.Manager, p Program, s *script, schedule sched.Schedule) *Report {
 	e := newExplorer(s, open)
 	var log engineLog
 	log.attach(e.c, open)
@@ -304,9 +304,9 @@ func describeFailure(f *sched.Failure) (first string, rest []string) {
 }
 
 // origins introduces the goroutines that start or take a step in x, or wait in its failure.
-func origins(x *sched.Execution, events []Event) (lines []string) {
+func origins(x *sched.Execution, events []sched.Event) (lines []string) {
 	for t := range x.Threads() {
-		steps := slices.ContainsFunc(events, func(e Event) bool { return e.Thread == t || e.Object == threadName(t) })
+		steps := slices.ContainsFunc(events, func(e sched.Event) bool { return e.Thread == t || e.Object == threadName(t) })
 		waits := x.Failure() != nil && slices.ContainsFunc(x.Failure().Waiting, func(w sched.Waiting) bool { return w.Thread == t })
 		if origin := x.Origin(t); origin != "" && (steps || waits) {
 			lines = append(lines, fmt.Sprintf("%s is %s.", threadName(t), origin))

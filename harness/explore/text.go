@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"xidlab/internal/format"
+	"xidlab/internal/sched"
 )
 
 // The report fits on one screen. Its HTML form has what the text leaves out.
@@ -115,7 +116,7 @@ func (r *Report) pauses() (lines []string) {
 		e, rest, list := &r.Events[i], r.Events[i+1:], &texts
 		_, _, place := describe(e)
 		where := strings.TrimSuffix(" after "+place, " after ")
-		next := slices.IndexFunc(rest, func(later Event) bool { return later.Op == e.Op })
+		next := slices.IndexFunc(rest, func(later sched.Event) bool { return later.Op == e.Op })
 		if e.Op < 0 || next < 0 && (r.Ops[e.Op].Returned || r.Ops[e.Op].Answer != "") {
 			continue // it has ended, or waits for ever
 		} else if next >= 0 {
@@ -150,7 +151,7 @@ func (r *Report) pauses() (lines []string) {
 }
 
 // gap returns the lines of two accesses. If they are in helpers, it prefers the lines of one function that lead to them.
-func gap(a, b *Event) (from, to string) {
+func gap(a, b *sched.Event) (from, to string) {
 	for _, pair := range [][2]string{{a.Where, b.Where}, {a.Via, b.Where}, {a.Where, b.Via}, {a.Via, b.Via}} {
 		f, from := splitWhere(pair[0])
 		if g, to := splitWhere(pair[1]); f == g && from != to {

@@ -185,7 +185,7 @@ func (k *checker) siblings() {
 	case len(first) < len(k.order):
 		slices.Sort(first)
 		k.say("SMT", Wrong, fmt.Sprintf("%d CPUs share %d cores: with more than %d threads, two share a core and both are slower", len(k.order), len(first), len(first)),
-			"use one CPU of each core, -cpus "+pin.FormatCPUList(first)+", or switch it off: echo off > /sys/devices/system/cpu/smt/control")
+			"use one CPU of each core, -cpus "+format.CPUList(first)+", or switch it off: echo off > /sys/devices/system/cpu/smt/control")
 	case k.guest():
 		k.say("SMT", Unknown, "this virtual machine sees each CPU as a core, but two may share a core on the host", "ask for dedicated cores; the empty loop slows down with two threads if they share a core")
 	default:

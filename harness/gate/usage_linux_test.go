@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/format"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 )
@@ -35,7 +36,7 @@ func TestStart(t *testing.T) {
 		if err := cmd.Wait(); err != nil {
 			t.Fatal(err)
 		}
-		if _, got, _ := strings.Cut(out.String(), ":"); strings.TrimSpace(got) != pin.FormatCPUList([]int{cpu}) {
+		if _, got, _ := strings.Cut(out.String(), ":"); strings.TrimSpace(got) != format.CPUList([]int{cpu}) {
 			t.Errorf("started on CPU %d: %s", cpu, out.String())
 		}
 	}

@@ -1,7 +1,9 @@
 // Package report turns the results of one machine into a page for a design review.
 //
-// [New] builds a [Report] of sections, tables and plots from result files. [WriteHTML] and
-// [WriteMarkdown] write it. The recommendation is that of the main run, without the variants that failed a check.
+// [Stored] reads result files. [New] takes them and returns a [Report] of sections, tables and plots, which [WriteHTML]
+// and [WriteMarkdown] write. [Stored.Plot] writes single plots, slides and CSV tables. Read model.go first.
+//
+// The recommendation is that of the main run, without the variants that failed a check.
 //
 // The main run is preferably complete, then of the newest code, then a comparison of variants without more threads
 // than CPUs, and then the largest. Runs with -costs or -rate do not replace other runs, and neither does a subset.

@@ -22,19 +22,6 @@ type File struct {
 	Evidence *evidence.File
 }
 
-// A Variant describes the properties of a design that benchmarks do not show. The caller supplies it.
-type Variant struct {
-	Name    string
-	Summary string // a one-line description
-	// The design's trade-offs, one clause each; "" if not given.
-	Snapshot string // the cost of a snapshot
-	Blocks   string // which operations can block which
-	Order    string // the ordering guarantee for xids
-	Memory   string // what memory is retained, and how it is reclaimed
-	Stale    string // which snapshots are rejected as too old
-	If       string // a requirement that favours this design regardless of speed, or ""
-}
-
 // Load reads a result file of any kind. An error is one line and names the file.
 func Load(path string) (File, error) {
 	run, found, err := result.Open(path)

@@ -10,6 +10,7 @@ import (
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/variants"
 )
 
 // A model is what the sections are made from.
@@ -17,7 +18,7 @@ type model struct {
 	files       []File
 	runs        []*measured.Run            // that compare variants; the main run is first
 	judged      []*measured.Run            // of -costs, newest first
-	variants    []Variant                  // that appear, in the order of the caller's, then of appearance
+	variants    []variants.Variant         // that appear, in the order of the caller's, then of appearance
 	verdicts    map[string]map[string]Cell // by subject and kind of evidence
 	charts      map[*measured.Run][]*plot.Chart
 	predictions []*plot.Chart
@@ -27,7 +28,7 @@ type model struct {
 // Options hold the information that result files do not contain.
 type Options struct {
 	// Variants describes the variants in this build, in their listed order.
-	Variants []Variant
+	Variants []variants.Variant
 	// Only, if not nil, limits the variants that the recommendation names as excluded.
 	Only []string
 }
@@ -118,7 +119,7 @@ func byRelevance(runs []*measured.Run) []*measured.Run {
 }
 
 // name finds the variants that appear.
-func (m *model) name(known []Variant) {
+func (m *model) name(known []variants.Variant) {
 	var seen []string
 	for _, f := range m.files {
 		if f.Run == nil {
@@ -137,7 +138,7 @@ func (m *model) name(known []Variant) {
 		}
 	}
 	for _, name := range seen {
-		m.variants = append(m.variants, Variant{Name: name, Summary: m.designs().Of(name).Summary})
+		m.variants = append(m.variants, variants.Variant{Name: name, Summary: m.designs().Of(name).Summary})
 	}
 }
 

@@ -14,10 +14,11 @@ import (
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/sample"
+	"xidlab/variants"
 )
 
-var known = []Variant{{Name: "rwmutex", Summary: "one lock", Snapshot: "a copy", Order: "real time"}, {Name: "epoch", Summary: "a clock", Snapshot: "one number", Order: "in blocks"},
-	{Name: "epoch-ordered", If: "xids have to be in the order of begins"}}
+var known = []variants.Variant{{Name: "rwmutex", Summary: "one lock", Price: variants.Price{Snapshot: "a copy", Order: "real time"}}, {Name: "epoch", Summary: "a clock", Price: variants.Price{Snapshot: "one number", Order: "in blocks"}},
+	{Name: "epoch-ordered", Price: variants.Price{If: "xids have to be in the order of begins"}}}
 
 // of makes the report of runs.
 func of(t *testing.T, runs ...*measured.Run) *Report {

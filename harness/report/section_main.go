@@ -67,7 +67,7 @@ func (m *model) tradeOffs() *Section {
 	t.column("Variant", "Design", "Snapshot cost", "Blocking", "Xid order", "Memory", "Snapshot too old", "Consider it if")
 	for _, v := range m.variants {
 		row := Row{Variant: v.Name, Group: true, Cells: plain(code(v.Name))}
-		for _, text := range []string{string(literal(v.Summary)), v.Snapshot, v.Blocks, v.Order, v.Memory, v.Stale, v.If} {
+		for _, text := range []string{string(literal(v.Summary)), v.Price.Snapshot, v.Price.Blocks, v.Price.Order, v.Price.Memory, v.Price.Stale, v.Price.If} {
 			row.Cells = append(row.Cells, Cell{Text: Text(cmp.Or(text, "–"))})
 		}
 		if m.hasVerdict(v.Name, Bad) {

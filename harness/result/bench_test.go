@@ -29,7 +29,7 @@ func TestBenchGolden(t *testing.T) {
 func TestMetricsAreUnits(t *testing.T) {
 	r := sampleRun()
 	r.Rows = r.Rows[:1]
-	r.Rows[0].Metrics = []measured.Metric{{"retained-B/op", 12.5}, {"odd one", 1}}
+	r.Rows[0].Metrics = []measured.Metric{{Name: "retained-B/op", Value: 12.5}, {Name: "odd one", Value: 1}}
 	var b strings.Builder
 	if err := WriteBench(&b, &r); err != nil {
 		t.Fatal(err)
@@ -57,8 +57,8 @@ func TestTablesGolden(t *testing.T) {
 // TestBenchReadable reads the file as benchstat does.
 func TestBenchReadable(t *testing.T) {
 	r := sampleRun()
-	r.Rows[0].Workload, r.Rows[0].Params = "trace: odd name/with-4", []measured.Param{{"a key", "x/y=z 1"}}
-	r.Rows[0].Metrics = []measured.Metric{{"horizon lag xids", 3}}
+	r.Rows[0].Workload, r.Rows[0].Params = "trace: odd name/with-4", []measured.Param{{Key: "a key", Value: "x/y=z 1"}}
+	r.Rows[0].Metrics = []measured.Metric{{Name: "horizon lag xids", Value: 3}}
 	var b bytes.Buffer
 	if err := WriteBench(&b, &r); err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 func waiting(n, some int, wait time.Duration) measured.Slice {
 	const wall = 5 * time.Millisecond
 	c := measured.Contamination{RunDelay: time.Duration(some) * wait, CoRun: 1 - float64(wait)/float64(wall)}
-	return measured.Slice{Ops: 1, Seconds: wall.Seconds(), WorkerOps: make([]int64, n), measured.Contamination: c}
+	return measured.Slice{Ops: 1, Seconds: wall.Seconds(), WorkerOps: make([]int64, n), Contamination: c}
 }
 
 func TestDisturbanceIsAShare(t *testing.T) {

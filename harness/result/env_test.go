@@ -58,7 +58,7 @@ func TestUnnamedProcessor(t *testing.T) {
 			"fingerprint":         old.Fingerprint() == named.Fingerprint(),
 			"old against new":     old.Differences(named) == nil,
 			"new against old":     named.Differences(old) == nil,
-			"lines for benchstat": reflect.DeepEqual((&measured.Run{Env: old}).benchConfig(), (&measured.Run{Env: named}).benchConfig()),
+			"lines for benchstat": reflect.DeepEqual(benchConfig(&measured.Run{Env: old}), benchConfig(&measured.Run{Env: named})),
 		} {
 			if same != c.same {
 				t.Errorf("%s with kernel %s, %s: equal is %v", c.os, c.kernel, what, same)

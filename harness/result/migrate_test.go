@@ -36,7 +36,7 @@ func TestDerivedRowFacts(t *testing.T) {
 
 func TestDerivedDesignFacts(t *testing.T) {
 	r := &measured.Run{Env: evidence.Env{GOMAXPROCS: 6}, Skipped: []evidence.Skip{{Variant: "basic", Lacks: "core.Retainer"}}}
-	r.Rows = []measured.Row{{Variant: "basic", Metrics: []measured.Metric{{"savepoints-with-parent-xid", 3}}}}
+	r.Rows = []measured.Row{{Variant: "basic", Metrics: []measured.Metric{{Name: "savepoints-with-parent-xid", Value: 3}}}}
 	r.Designs = evidence.Designs{{Variant: "epoch-mine", Source: "1"}, {Variant: "basic", Source: "2"},
 		{Variant: "engine", Source: "3", SessionsOnly: true}, {Variant: "osic", SessionsOnly: true},
 		{Variant: "epoch-new", Facts: evidence.DesignFacts{Family: "other"}}}

@@ -22,11 +22,11 @@ func sampleRun() measured.Run {
 		},
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
-	add := func(workload, variant string, threads int, ns, allocs float64, params ...Param) *measured.Row {
+	add := func(workload, variant string, threads int, ns, allocs float64, params ...measured.Param) *measured.Row {
 		row := measured.Row{Workload: workload, Variant: variant, Threads: threads, Pinned: true, GC: "off", Unit: "transaction",
 			Params: params, AllocsPerOp: allocs, BytesPerOp: allocs * 16, GCPause: 0}
 		for range 7 {
-			s := measured.Slice{Seconds: 0.1, measured.Contamination: measured.Contamination{Involuntary: 1, Steal: 0, CoRun: 0.99, RunDelay: time.Millisecond}}
+			s := measured.Slice{Seconds: 0.1, Contamination: measured.Contamination{Involuntary: 1, Steal: 0, CoRun: 0.99, RunDelay: time.Millisecond}}
 			for range threads {
 				ops := int64(0.1e9 / ns * (1 + 0.04*rng.Float64()))
 				s.WorkerOps = append(s.WorkerOps, ops)
@@ -53,14 +53,15 @@ func sampleRun() measured.Run {
 		}
 	}
 	short := add("short-transactions", "epoch", 2, 90, 0.001)
-	short.Metrics = []measured.Metric{{"horizon-lag-xids", 12.5}}
+	short.Metrics = []measured.Metric{{Name: "horizon-lag-xids", Value: 12.5}}
 	short.Counters = []measured.Counter{{Name: "pushes", Meaning: "a reader left a trace", Value: 1.5}, {Name: "gaps", Meaning: "in the log", Value: 2, Gauge: true}}
-	short.Latencies = []measured.Latency{{Op: "commit", Count: 5000, Max: 90000, Quantiles: []measured.Quantile{{0.5, 40}, {0.9, 55}, {0.99, 210}}}}
-	short.Sampled = &measured.Slice{Ops: 2e6, Seconds: 0.1, WorkerOps: []int64{1e6, 1e6}, measured.Contamination: measured.Contamination{CoRun: 0.99}}
+	short.Latencies = []measured.Latency{{Op: "commit", Count: 5000, Max: 90000, Quantiles: []measured.Quantile{
+		{Q: 0.5, Nanoseconds: 40}, {Q: 0.9, Nanoseconds: 55}, {Q: 0.99, Nanoseconds: 210}}}}
+	short.Sampled = &measured.Slice{Ops: 2e6, Seconds: 0.1, WorkerOps: []int64{1e6, 1e6}, Contamination: measured.Contamination{CoRun: 0.99}}
 	for i := range short.Slices {
 		short.Slices[i].Contamination = measured.Contamination{RunDelay: 150 * time.Millisecond, Voluntary: measured.NotMeasured, Involuntary: measured.NotMeasured, Steal: measured.NotMeasured, Pressure: measured.NotMeasured, CoRun: 0.4}
 	}
 	r.Facts.CountsLag = true
-	migrate(r) // it fills in the facts of the rows and variants
+	migrate(&r) // it fills in the facts of the rows and variants
 	return r
 }

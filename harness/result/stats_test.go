@@ -13,7 +13,7 @@ func row(workload, variant string, threads int, ns ...float64) measured.Row {
 	r := measured.Row{Workload: workload, Variant: variant, Threads: threads, Pinned: true, GC: "off"}
 	for _, x := range ns {
 		const each = 1_000_000
-		s := measured.Slice{Seconds: x * each / 1e9, Ops: int64(threads * each), measured.Contamination: measured.Contamination{CoRun: 1}}
+		s := measured.Slice{Seconds: x * each / 1e9, Ops: int64(threads * each), Contamination: measured.Contamination{CoRun: 1}}
 		for range threads {
 			s.WorkerOps = append(s.WorkerOps, each)
 		}
@@ -79,10 +79,12 @@ func TestContaminated(t *testing.T) {
 		{"stolen", func(c *measured.Contamination) { c.Steal = 50 * time.Millisecond }, true, false},
 		{"moved", func(c *measured.Contamination) { c.Moved = true }, true, false},
 		{"nothing is known", func(c *measured.Contamination) {
-			*c = measured.Contamination{measured.NotMeasured, 0, measured.NotMeasured, measured.NotMeasured, measured.NotMeasured, measured.NotMeasured, measured.NotMeasured, measured.NotMeasured, false}
+			const none = measured.NotMeasured
+			*c = measured.Contamination{RunDelay: none, Voluntary: none, Involuntary: none, Faults: none, Steal: none,
+				Pressure: none, CoRun: none}
 		}, false, false},
 	} {
-		s := measured.Slice{Seconds: 0.1, Ops: 20, WorkerOps: []int64{10, 10}, measured.Contamination: clean}
+		s := measured.Slice{Seconds: 0.1, Ops: 20, WorkerOps: []int64{10, 10}, Contamination: clean}
 		c.change(&s.Contamination)
 		if got := s.Contaminated(); (got != "") != c.bad {
 			t.Errorf("%s: contaminated: %q", c.name, got)

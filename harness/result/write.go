@@ -36,3 +36,8 @@ func write(r *measured.Run, base string) error {
 	}
 	return atomicfile.Write(base+jsonExt, append(raw, '\n'))
 }
+
+// Stem returns the path after which the plots and the report of a result file are named.
+func Stem(file string) string {
+	return textfile.TrimSuffix(textfile.TrimSuffix(textfile.TrimExtension(file), ".json"), ".bench")
+}

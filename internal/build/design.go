@@ -14,6 +14,7 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/tools/go/packages"
 
+	"xidlab/internal/inspect"
 	"xidlab/internal/parameter"
 )
 
@@ -92,28 +93,34 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 		return fmt.Errorf("package %s has no New: %s", d.Name, newHint)
 	}
 	d.options = optionsOf(constructor)
-	manager := meantInterface(constructor.Type(), byPath["xidlab/core"].Types.Scope())
-	switch fits := checkNew(constructor, manager) == nil; {
-	case !fits && meansEngine(constructor.Type()):
+	core := byPath["xidlab/core"].Types.Scope()
+	interfaces := map[inspect.Kind]types.Object{
+		inspect.Manager: core.Lookup("Manager"), inspect.Sessions: core.Lookup("SessionManager"),
+	}
+	kind := inspect.Recognize(func(method string) bool { return resultHas(constructor.Type(), method) },
+		func(k inspect.Kind) bool { return checkNew(constructor, interfaces[k]) == nil })
+	manager := interfaces[kind]
+	switch kind {
+	case inspect.Timestamp:
 		d.adapter = timestampPackage
-	case !fits && meansXids(constructor.Type()):
+	case inspect.Xids:
 		d.adapter = xidsPackage
 		d.result, d.resultImports = xidsResult(constructor)
 	}
 	if d.adapter != "" {
 		adapter, err := packages.Load(cfg, d.adapter)
 		if err != nil || len(adapter[0].Errors) > 0 {
-			return cmp.Or(err, errors.New("the module's version of xidlab lacks "+d.adapter+": require a newer one"))
+			return fmt.Errorf("cannot load %s: run go mod tidy", d.adapter)
 		}
 		if manager = adapter[0].Types.Scope().Lookup("Engine"); d.adapter == xidsPackage {
 			manager = xidsInterface(constructor.Type(), manager)
 		}
 		vacuum := map[string]string{xidsPackage: "Horizon", timestampPackage: "Discardable"}[d.adapter]
-		if !resultHas(constructor.Type(), vacuum) && adapter[0].Types.Scope().Lookup("AdaptWithoutVacuum") != nil {
+		if !resultHas(constructor.Type(), vacuum) {
 			d.noVacuum, manager = true, without(manager, vacuum)
 		}
 	}
-	d.SessionsOnly = manager.Name() != "Manager"
+	d.SessionsOnly = kind != inspect.Manager
 	if err := checkNew(constructor, manager); err != nil {
 		at := own.Fset.Position(constructor.Pos())
 		return fmt.Errorf("%s:%d: %w", filepath.Base(at.Filename), at.Line, err)
@@ -133,21 +140,6 @@ func without(named types.Object, method string) types.Object {
 	name := types.NewTypeName(named.Pos(), named.Pkg(), named.Name(), nil)
 	types.NewNamed(name, types.NewInterfaceType(rest, nil).Complete(), nil)
 	return name
-}
-
-// meantInterface returns core.SessionManager if the result of the constructor has the method Open
-// but not Begin, and otherwise core.Manager.
-func meantInterface(constructor types.Type, core *types.Scope) types.Object {
-	sessions := core.Lookup("SessionManager")
-	if sessions != nil && resultHas(constructor, "Open") && !resultHas(constructor, "Begin") {
-		return sessions
-	}
-	return core.Lookup("Manager")
-}
-
-func meansEngine(constructor types.Type) bool {
-	return resultHas(constructor, "StartRead") || resultHas(constructor, "EndRead") ||
-		resultHas(constructor, "Discardable")
 }
 
 func resultHas(constructor types.Type, method string) bool {

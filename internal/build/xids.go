@@ -10,12 +10,6 @@ import (
 
 const xidsPackage = "xidlab/core/xids"
 
-// meansXids reports whether a constructor whose result fits no interface was meant to return an xids.Engine.
-func meansXids(constructor types.Type) bool {
-	has := func(method string) bool { return resultHas(constructor, method) }
-	return has("Sees") || has("Begin") && !has("Ordered") && !has("PeekNext")
-}
-
 // xidsInterface instantiates xids.Engine with the types that the methods of an engine suggest. It adds Snapshot and
 // Release unless Begin takes the snapshots.
 func xidsInterface(constructor types.Type, generic types.Object) types.Object {

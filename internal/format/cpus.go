@@ -32,3 +32,23 @@ func ParseCPUList(list string) ([]int, error) {
 	slices.Sort(ids)
 	return slices.Compact(ids), nil
 }
+
+// CPUList is the inverse of [ParseCPUList]: "0-3,8".
+func CPUList(ids []int) string {
+	var b strings.Builder
+	for i := 0; i < len(ids); {
+		j := i
+		for j+1 < len(ids) && ids[j+1] == ids[j]+1 {
+			j++
+		}
+		if i > 0 {
+			b.WriteByte(',')
+		}
+		b.WriteString(strconv.Itoa(ids[i]))
+		if j > i {
+			b.WriteString("-" + strconv.Itoa(ids[j]))
+		}
+		i = j + 1
+	}
+	return b.String()
+}

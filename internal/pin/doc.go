@@ -1,6 +1,6 @@
-// Package pin pins benchmark threads to CPUs and reports how much CPU time they received.
+// Package pin finds the CPUs for benchmark threads, and reports how much CPU time those received.
 //
-// It reads the machine's topology ([ReadTopology]), pins an OS thread and verifies the pin ([Thread]),
+// It reads the machine's topology ([ReadTopology]), in whose order package affinity pins the threads. It
 // reads a cheap clock ([NewClock]) and accounts for lost CPU time: run delay, context switches, steal
 // and pressure ([ThreadUsage], [ProcessUsage], [MachineUsage]).
 //

@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/internal/affinity"
+
 	"golang.org/x/sys/unix"
 )
 
@@ -21,8 +23,8 @@ func onThread(f func()) {
 }
 
 // mustPin pins, or skips the test where the system forbids it.
-func mustPin(t *testing.T, cpu int) *Pin {
-	p, err := Thread(cpu)
+func mustPin(t *testing.T, cpu int) *affinity.Pin {
+	p, err := affinity.Thread(cpu)
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
 		t.Skip(err)
 	}
@@ -34,7 +36,7 @@ func mustPin(t *testing.T, cpu int) *Pin {
 
 func allowed(t *testing.T) []int {
 	t.Helper()
-	ids, err := Allowed()
+	ids, err := affinity.Allowed()
 	if err != nil || len(ids) == 0 {
 		t.Fatalf("allowed CPUs: %v, %v", ids, err)
 	}
@@ -79,7 +81,7 @@ func TestThreadRefused(t *testing.T) {
 				t.Error(err)
 				return
 			}
-			p, err := Thread(cpu)
+			p, err := affinity.Thread(cpu)
 			if err == nil {
 				t.Errorf("pinned to CPU %d: %+v", cpu, p)
 				return
@@ -88,8 +90,8 @@ func TestThreadRefused(t *testing.T) {
 				t.Errorf("CPU %d: unclear error: %v", cpu, err)
 			}
 			var after unix.CPUSet
-			if err := unix.SchedGetaffinity(0, &after); err != nil || !slices.Equal(members(&after), members(&before)) {
-				t.Errorf("CPU %d: a refusal left the thread with CPUs %v, %v", cpu, members(&after), err)
+			if err := unix.SchedGetaffinity(0, &after); err != nil || after != before {
+				t.Errorf("CPU %d: a refusal left the thread with CPUs %v, %v", cpu, after, err)
 			}
 		})
 	}

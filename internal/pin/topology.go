@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"xidlab/internal/affinity"
 	"xidlab/internal/format"
 )
 
@@ -37,7 +38,7 @@ type Topology struct {
 // ReadTopology reads the topology from sysfs, and never fails. Without sysfs, the result lists the
 // allowed CPUs or else as many as the Go runtime reports, and everything else is unknown.
 func ReadTopology() Topology {
-	allowed, err := Allowed()
+	allowed, err := affinity.Allowed()
 	if err != nil {
 		allowed = nil
 	}
@@ -140,26 +141,6 @@ func (t Topology) Order() []int {
 		ids[i] = r.ID
 	}
 	return ids
-}
-
-// FormatCPUList is the inverse of [format.ParseCPUList]: "0-3,8".
-func FormatCPUList(ids []int) string {
-	var b strings.Builder
-	for i := 0; i < len(ids); {
-		j := i
-		for j+1 < len(ids) && ids[j+1] == ids[j]+1 {
-			j++
-		}
-		if i > 0 {
-			b.WriteByte(',')
-		}
-		b.WriteString(strconv.Itoa(ids[i]))
-		if j > i {
-			b.WriteString("-" + strconv.Itoa(ids[j]))
-		}
-		i = j + 1
-	}
-	return b.String()
 }
 
 func readSMT(sys fs.FS) string {

@@ -31,7 +31,7 @@ func sysfs(smt string, online string, nodes map[int]map[int]int) fs.FS {
 		}
 		slices.Sort(ids)
 		name := fmt.Sprintf("devices/system/node/node%d/cpulist", node)
-		files[name] = &fstest.MapFile{Data: []byte(FormatCPUList(ids) + "\n")}
+		files[name] = &fstest.MapFile{Data: []byte(format.CPUList(ids) + "\n")}
 	}
 	return files
 }
@@ -124,7 +124,7 @@ func TestCPUList(t *testing.T) {
 		if err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%q: %v, %v; want %v", c.list, got, err, c.want)
 		}
-		again, err := format.ParseCPUList(FormatCPUList(got))
+		again, err := format.ParseCPUList(format.CPUList(got))
 		if err != nil || !slices.Equal(again, got) {
 			t.Errorf("%q: written and read again: %v, %v", c.list, again, err)
 		}

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/measure/workloads"
 	"xidlab/internal/exit"
+	"xidlab/internal/inspect"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
@@ -118,7 +118,7 @@ func TestWorkloadsAsPeopleTypeThem(t *testing.T) {
 }
 
 func TestStoredNameNeedNotHaveValidParameters(t *testing.T) {
-	if name, err := base.StoredName("epoch/mine", []string{"epoch/mine"}); name != "epoch/mine" || err != nil {
+	if name, err := inspect.StoredName("epoch/mine", []string{"epoch/mine"}); name != "epoch/mine" || err != nil {
 		t.Errorf("%q, %v", name, err)
 	}
 }

@@ -224,11 +224,11 @@ func TestTimeIsKeptForMinimising(t *testing.T) {
 }
 
 func TestThreadDoesNotPauseForItself(t *testing.T) {
-	step := func(thread, op, line int) explore.Event {
-		return explore.Event{Thread: thread, Op: op, Kind: "write", File: "m.go", Line: line}
+	step := func(thread, op, line int) sched.Event {
+		return sched.Event{Thread: thread, Op: op, Kind: "write", File: "m.go", Line: line}
 	}
 	r := explore.Report{Failure: "wrong", Ops: []explore.ReportOp{{Text: "Commit", Called: true, Returned: true}},
-		Events: []explore.Event{step(0, 0, 1), step(0, -1, 1), step(0, 0, 2), step(0, -1, 2), step(1, -1, 9), step(0, 0, 3)}}
+		Events: []sched.Event{step(0, 0, 1), step(0, -1, 1), step(0, 0, 2), step(0, -1, 2), step(1, -1, 9), step(0, 0, 3)}}
 	var b strings.Builder
 	_ = r.WriteText(&b)
 	wantAll(t, b.String(), "\n\nswitch    A pauses in Commit between m.go:2 and m.go:3, for B\n$")

@@ -16,7 +16,7 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	Serve(append(variants.All,
+	Serve(os.Stdout, append(variants.All,
 		variants.Variant{Name: "hanging", New: func() core.Manager { select {} }},
 		variants.Variant{Name: "recursing", New: recurse},
 		variants.Variant{Name: "exiting", New: func() core.Manager { os.Exit(3); return nil }},

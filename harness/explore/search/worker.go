@@ -39,14 +39,14 @@ const maxStack = 16 << 20
 
 // Serve does not return if a search has started this process as a worker. quick returns the config of xbench check
 // -quick, which only the run of the mutants needs.
-func Serve(list []variants.Variant, quick func(seed uint64) (check.Config, error)) {
+func Serve(stdout io.Writer, list []variants.Variant, quick func(seed uint64) (check.Config, error)) {
 	if os.Getenv(isWorker) == "" {
 		return
 	}
 	signal.Ignore(os.Interrupt) // the parent handles it
 	lifecycle.EndWithParent()
 	stderr := os.Stderr // serve replaces it
-	fmt.Fprintln(stderr, "xbench:", (&Worker{list, quick}).serve(os.Stdin, os.Stdout))
+	fmt.Fprintln(stderr, "xbench:", (&Worker{list, quick}).serve(os.Stdin, stdout))
 	os.Exit(exit.Environment)
 }
 

@@ -15,6 +15,7 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/affinity"
 	"xidlab/internal/pin"
 )
 
@@ -171,7 +172,7 @@ func together(b *testing.B, load workload.Run, threads int) {
 			n++
 		}
 		done.Go(func() {
-			_, pinned := pin.Thread(cpus[i%len(cpus)]) // it ends with its thread
+			_, pinned := affinity.Thread(cpus[i%len(cpus)]) // it ends with its thread
 			before := pin.ThreadUsage()
 			ready.Done()
 			<-start

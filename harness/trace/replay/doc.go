@@ -1,9 +1,5 @@
 // Package replay plays a recorded trace on a snapshot manager.
 //
-// [Serial] replays a trace in its global order and records the manager's answers. It identifies
-// transactions by their numbers in the trace instead of their xids, so two managers that satisfy the
-// contract give identical [Outcomes].
-//
 // A [Load] replays a trace concurrently, as a benchmark workload. The sessions are distributed over
 // the workers, and each worker interleaves its sessions in the recorded order. A long transaction thus
 // stays open beside the short ones without stalling its worker.

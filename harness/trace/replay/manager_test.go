@@ -180,3 +180,21 @@ func (v *quickView) RolledBack(x core.Xid, _ uint64) (bool, error) {
 	return v.status[x] == core.Aborted, nil
 }
 func (v *quickView) InProgress(_, _ core.Xid, _ uint64) (core.XidSet, error) { return nil, nil }
+
+type mutant struct {
+	m          *faulty
+	concurrent string // what is said about it
+}
+
+func mutants() map[string]mutant {
+	return map[string]mutant{
+		"off by one":                  {&faulty{Manager: spec.New(), offByOne: true}, "in a snapshot taken at step"},
+		"the snapshot of the moment":  {&faulty{Manager: spec.New(), changesMind: true}, "a snapshot"},
+		"no owner":                    {&faulty{Manager: spec.New(), forgetsOwner: true}, "does not include its owner"},
+		"half a group":                {&faulty{Manager: spec.New(), splitsGroup: true}, "in a snapshot taken at step"},
+		"horizon by active":           {&faulty{Manager: spec.New(), byActive: true}, "is invisible to a guard"},
+		"rollback is commit":          {&faulty{Manager: spec.New(), keepsAborted: true}, "in a snapshot taken at step"},
+		"lost commits":                {&faulty{Manager: spec.New(), losesCommits: true}, "in a snapshot taken at step"},
+		"horizons that move backward": {&faulty{Manager: spec.New(), backwards: true}, "moved backwards"},
+	}
+}

@@ -9,7 +9,6 @@ import (
 	"xidlab/core"
 	"xidlab/core/spec"
 	"xidlab/harness/trace"
-	"xidlab/harness/trace/replay"
 )
 
 // skewed is a trace of two serializable transactions, each of which reads what the
@@ -53,8 +52,8 @@ func skewed(t *testing.T, script string) *trace.Trace {
 
 const both = "1 begin, 1 snapshot, 2 begin, 2 snapshot, "
 
-// TestSerializable: conflicts of rows and of whole tables lead to refusals, in either
-// replay; what was not in conflict, or was rolled back to a savepoint, does not.
+// TestSerializable: conflicts of rows and of whole tables lead to refusals;
+// what was not in conflict, or was rolled back to a savepoint, does not.
 func TestSerializable(t *testing.T) {
 	for _, c := range []struct {
 		name, script                             string
@@ -72,14 +71,6 @@ func TestSerializable(t *testing.T) {
 		{"a released savepoint", "1 read t.x, 2 read t.y, 1 savepoint 1, 1 draw, 1 draw 1, 1 write t.y, 1 release 1, 2 draw, 2 write t.x, 1 commit, 2 commit", 1, 1, 0, 0},
 	} {
 		tr := skewed(t, both+c.script)
-		out, err := replay.Serial(spec.New(), tr, replay.Probes{PerUse: 2, HorizonEvery: 1, Seed: 1})
-		if err != nil {
-			t.Errorf("%s: %v", c.name, err)
-			continue
-		}
-		if got := out.Refused(); got != int(c.refused) {
-			t.Errorf("%s: serial: %d refused, want %v", c.name, got, c.refused)
-		}
 		const laps = 32 // what a Step does
 		got, err := drive(t, load(t, tr, 0), spec.New(), 1, 2*laps, noSampler)
 		if err != nil {
@@ -130,10 +121,6 @@ func TestSerializableFaults(t *testing.T) {
 	} {
 		if _, err := drive(t, load(t, tr, 0), m, 1, 2, noSampler); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
-		}
-		m.Manager = spec.New()
-		if _, err := replay.Serial(m, tr, replay.Probes{}); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("serial: got %v, want %q", err, want)
 		}
 	}
 }

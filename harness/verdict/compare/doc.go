@@ -1,6 +1,5 @@
-// Package compare says whether one side of a measurement is slower than another:
-// two variants inside one run ([Variants]), two runs ([Runs]), or two outputs of
-// go test -bench ([Outputs], which has its own rule for the verdict).
+// Package compare says whether one side of a measurement is slower than another. [Run] takes two variants of one run,
+// two runs, or two outputs of go test -bench, and returns a [Finding]. The last has its own rule for the verdict.
 //
 // # What is compared
 //

@@ -33,7 +33,7 @@ harness/check    : core variants internal harness/internal harness/mvcc harness/
 harness/explore  : core variants internal harness/internal harness/check
 harness/result   : internal
 harness/verdict  : internal harness/internal harness/result
-harness/report   : internal harness/internal harness/result harness/verdict
+harness/report   : variants internal harness/internal harness/result harness/verdict
 harness/measure  : core variants internal harness/internal harness/trace harness/check harness/result harness/verdict
 harness/predict  : core variants internal harness/internal harness/trace harness/result
 harness/gate     : core variants internal harness/internal harness/trace harness/measure/workloads

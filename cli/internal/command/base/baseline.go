@@ -2,12 +2,9 @@ package base
 
 import (
 	"flag"
-	"fmt"
-	"slices"
 	"strings"
 
-	"xidlab/internal/format"
-	"xidlab/internal/measured"
+	"xidlab/internal/inspect"
 	"xidlab/variants"
 )
 
@@ -35,33 +32,5 @@ func (inv *Invocation) WithBaseline(list, baseline string) string {
 
 // BaselineAmong returns the variant that a -baseline flag names, or "" if the flag is empty.
 func BaselineAmong(name string, chosen []variants.Variant) (string, error) {
-	return findBaseline(name, namesOf(chosen))
-}
-
-func findBaseline(name string, variants []string) (string, error) {
-	if name == "" {
-		return "", nil
-	}
-	if stored, err := StoredName(name, variants); err == nil && slices.Contains(variants, stored) {
-		return stored, nil
-	}
-	return "", fmt.Errorf("-baseline %q: name exactly one of %s, or measure it with xbench run -variant",
-		name, format.Line(strings.Join(variants, ", ")))
-}
-
-// SetBaseline applies a -baseline flag to stored runs, of which one at least must have that variant.
-func SetBaseline(name string, runs ...*measured.Run) (err error) {
-	var variants []string
-	for _, r := range runs {
-		r = r.Without(r.Failed())
-		variants = slices.Concat(variants, r.Variants(), r.StoreRun().Variants())
-	}
-	slices.Sort(variants)
-	if name, err = findBaseline(name, slices.Compact(variants)); name == "" {
-		return err
-	}
-	for _, r := range runs {
-		r.Facts.Baseline = name
-	}
-	return nil
+	return inspect.Baseline(name, namesOf(chosen))
 }

@@ -25,7 +25,7 @@ func ChosenCPUs(list string, top pin.Topology) ([]int, error) {
 	}
 	for _, id := range ids {
 		if !slices.Contains(order, id) {
-			return nil, fmt.Errorf("-cpus %s: CPU %d does not exist or is not allowed to this process, which may use %s", list, id, pin.FormatCPUList(slices.Sorted(slices.Values(order))))
+			return nil, fmt.Errorf("-cpus %s: CPU %d does not exist or is not allowed to this process, which may use %s", list, id, format.CPUList(slices.Sorted(slices.Values(order))))
 		}
 	}
 	return slices.DeleteFunc(order, func(id int) bool { return !slices.Contains(ids, id) }), nil

@@ -5,8 +5,7 @@ package base
 import (
 	"io"
 
-	"xidlab/internal/evidence"
-	"xidlab/internal/measured"
+	"xidlab/harness/report"
 	"xidlab/variants"
 )
 
@@ -23,12 +22,13 @@ type Invocation struct {
 	GateReported bool   // see gatecmd.WithdrawReports
 	Verdict      string // the last line of the output, which follows that of an error; or ""
 
-	Evidence map[string][]SavedFile // by folder; see package saved
+	stored *report.Stored
 }
 
-// A SavedFile has the fields of a report.File, whose package needs the plot library.
-type SavedFile struct {
-	Path     string
-	Run      *measured.Run
-	Evidence *evidence.File
+// Stored returns the reader of result files that all steps of the command share.
+func (inv *Invocation) Stored() *report.Stored {
+	if inv.stored == nil {
+		inv.stored = report.NewStored(inv.Note)
+	}
+	return inv.stored
 }

@@ -77,19 +77,3 @@ func (inv *Invocation) tuneDesigns(designs []build.Design, list string) error {
 	}
 	return err
 }
-
-// StoredName returns a variant's name as a run with these variants has it, with its parameters in their fixed order.
-// A program that calls package harness can store any name.
-func StoredName(name string, stored []string) (string, error) {
-	names, err := parameter.Expand([]string{name}, stored)
-	if err == nil && len(names) == 1 {
-		name = names[0]
-	}
-	if i := parameter.Match(name, stored); i >= 0 {
-		return stored[i], nil
-	} else if !HasVariant(OwnVariants, parameter.Base(name)) {
-		return name, nil
-	}
-	v, err := variants.Find(name)
-	return v.Name, err
-}

@@ -10,7 +10,6 @@ import (
 	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
-	"xidlab/internal/textfile"
 )
 
 // SaveFlag defines -save, which has one meaning in all commands.
@@ -79,7 +78,4 @@ func CheckSave(fs *flag.FlagSet, others ...string) error {
 // ResultsDir is where results go unless -o says otherwise.
 const ResultsDir = "results"
 
-// PlotBase is what the pictures of a result file are named after.
-func PlotBase(file string) string {
-	return textfile.TrimSuffix(textfile.TrimSuffix(textfile.TrimExtension(file), ".json"), ".bench")
-}
+var PlotBase = result.Stem

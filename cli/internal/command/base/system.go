@@ -14,6 +14,7 @@ import (
 	"xidlab/harness/check/survey"
 	"xidlab/harness/gate"
 	"xidlab/harness/result"
+	"xidlab/internal/affinity"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
@@ -63,7 +64,7 @@ func tryPins(cpus []int) error {
 	for _, cpu := range cpus {
 		failed := make(chan error)
 		go func() { // it stays locked, and its thread ends with it
-			_, err := pin.Thread(cpu)
+			_, err := affinity.Thread(cpu)
 			failed <- err
 		}()
 		if err := <-failed; err != nil {

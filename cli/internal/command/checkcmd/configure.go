@@ -77,7 +77,7 @@ func Configure(inv *base.Invocation, f *Settings, top pin.Topology) (cfg check.C
 		}
 	}
 	if f.Clock != "counter" {
-		if cfg.Clocks, err = check.TimeStampCounters(top.Order(), f.Clock == "both"); err != nil && f.Clock == "tsc" {
+		if cfg.Clocks, err = check.TimeStampCounters(top.Order(), pin.NewClock(), f.Clock == "both"); err != nil && f.Clock == "tsc" {
 			return cfg, nil, exit.EnvironmentError(fmt.Errorf("%w; use -clock counter instead", err))
 		} else if err != nil {
 			notes = append(notes, fmt.Sprintf("%v: all timestamps come from the atomic counter", err))

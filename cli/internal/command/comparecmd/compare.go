@@ -2,25 +2,15 @@
 package comparecmd
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"os"
 	"regexp"
-	"slices"
-	"strings"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/command/saved"
-	"xidlab/harness/result"
 	"xidlab/harness/verdict/compare"
 	"xidlab/internal/exit"
-	"xidlab/internal/format"
 	"xidlab/internal/measured"
-	"xidlab/internal/stats"
-	"xidlab/internal/textfile"
 )
 
 func Command(inv *base.Invocation) *flagset.Command {
@@ -82,111 +72,20 @@ EXIT CODES
 				return exit.UsageError(fmt.Errorf("-row: %w", err))
 			}
 		}
-		found, err := compared(inv, sides[0], sides[1], *in, o)
+		found, err := compare.Run(compare.Config{A: sides[0], B: sides[1], In: *in, Dir: base.ResultsDir, Options: o,
+			Judged: inv.Stored().Judged})
 		if err != nil {
 			return exit.UsageError(err)
 		}
 		if *asJSON {
 			err = inv.JsonEncoder().Encode(found)
 		} else {
-			err = found.write(inv.Out)
+			err = found.Write(inv.Out)
 		}
 		if err != nil {
 			return exit.EnvironmentError(err)
 		}
-		// The worse verdict counts.
-		if s := found.Store; s != nil && found.Count(compare.Slower) == 0 && verdict(s) != nil {
-			return fmt.Errorf("in the store, %w", verdict(s))
-		}
-		return verdict(found.Comparison)
+		return found.Err()
 	}
 	return c
-}
-
-// compared compares two variants, or two files.
-func compared(inv *base.Invocation, a, b, in string, o compare.Options) (none finding, err error) {
-	if isFile(a) != isFile(b) {
-		if isFile(a) {
-			a, b = b, a
-		}
-		return none, fmt.Errorf("%s is not a file, but %s is: name two variants, or two existing result files", a, b)
-	}
-	if isFile(a) {
-		if in != "" {
-			return none, errors.New("-in applies only when comparing two variants: leave it out")
-		}
-		return compareFiles(inv, a, b, o)
-	}
-	c, err := compareVariants(inv, a, b, in, o)
-	if err != nil && in == "" && !base.Tuned(a) && strings.ContainsAny(a, "./") {
-		return none, fmt.Errorf("%s and %s are not files, and cannot be compared as variants: %w", a, b, err)
-	}
-	return c, err
-}
-
-func compareVariants(inv *base.Invocation, a, b, in string, o compare.Options) (none finding, err error) {
-	if in == "" {
-		newest, err := result.Newest(base.ResultsDir)
-		if err != nil {
-			return none, err
-		}
-		in = newest
-	}
-	r, err := result.Load(in)
-	if err != nil {
-		return none, err
-	}
-	if o.Across {
-		return none, errors.New("-across applies only when comparing two result files: leave it out")
-	}
-	a, errA := base.StoredName(a, r.Variants())
-	b, errB := base.StoredName(b, r.Variants())
-	if err := cmp.Or(errA, errB); err != nil {
-		return none, err
-	}
-	for _, variant := range saved.Judged(inv, r, in).Failed() {
-		if variant == a || variant == b {
-			return none, fmt.Errorf("%s: %s; fix it, and measure again", in, violated(variant))
-		}
-	}
-	c, err := withStore(r, r, o, func(r *measured.Run) []measured.Row { return pairedRows(r, a, b) },
-		func(r, _ *measured.Run) (*compare.Comparison, error) { return compare.Variants(r, a, b, o) })
-	if err != nil && !(slices.Contains(r.Variants(), a) && slices.Contains(r.Variants(), b)) {
-		return none, fmt.Errorf("%s (-in selects another run): %w", in, err)
-	} else if err != nil {
-		return none, err
-	}
-	c.setFiles(in, in)
-	c.command = r.Command
-	return c, nil
-}
-
-// isFile reports whether a side is meant to be a file: it is there, and no folder,
-// which may have the name of a variant; or it is named as results are.
-func isFile(side string) bool {
-	info, err := os.Stat(side)
-	return err == nil && !info.IsDir() || slices.Contains([]string{".json", ".bench"}, textfile.Ext(side))
-}
-
-// verdict chooses the exit code.
-func verdict(c *compare.Comparison) error {
-	if n := c.Count(compare.Slower); n > 0 {
-		return exit.WithCode(exit.Failed, fmt.Errorf("%d of %d benchmark cases are slower in B", n, len(c.Lines)))
-	}
-	if !c.Complete() {
-		hint := ""
-		if slices.ContainsFunc(c.Lines, func(l compare.Line) bool { return l.Verdict == compare.Undecided && l.Dropped > 0 }) {
-			hint = "; -disturbed includes the samples affected by external load"
-		}
-		few := func(l compare.Line) bool { return l.N+l.Dropped < stats.Need(c.Each) }
-		headline := func(l compare.Line) bool { return !few(l) && strings.Contains(l.Row, "gc=ballast") }
-		if slices.ContainsFunc(c.Lines, few) && slices.ContainsFunc(c.Lines, headline) {
-			hint = "; -row gc=ballast selects the headline mode, which has more samples"
-		}
-		if len(c.Problems) > 0 {
-			hint = "; problem in " + format.Line(format.First(c.Problems, 1))
-		}
-		return exit.WithCode(exit.Inconclusive, fmt.Errorf("inconclusive: %d of %d benchmark cases are undecided, %d are on one side only%s", c.Count(compare.Undecided), len(c.Lines), len(c.OnlyA)+len(c.OnlyB), hint))
-	}
-	return nil
 }

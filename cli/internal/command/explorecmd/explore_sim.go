@@ -224,7 +224,7 @@ func showMistakes(ctx context.Context, inv *base.Invocation, f *exploreFlags) er
 
 // ServeIfWorker does not return if this process is a search worker.
 func ServeIfWorker(inv *base.Invocation) {
-	search.Serve(inv.Variants, func(seed uint64) (check.Config, error) {
+	search.Serve(inv.Out, inv.Variants, func(seed uint64) (check.Config, error) {
 		f := &checkcmd.Settings{Clock: "both", Pressure: "both", Duration: checkcmd.QuickDuration, Seed: seed}
 		cfg, _, err := checkcmd.Configure(inv, f, inv.Topology())
 		cfg.Budget = f.Duration

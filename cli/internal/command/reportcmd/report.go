@@ -12,11 +12,11 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/command/saved"
 	"xidlab/harness/report"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
 )
 
@@ -62,7 +62,7 @@ EXIT CODES
 		default:
 			return exit.UsageError(fmt.Errorf("-o %s: want a name that ends in .html or .md", *out))
 		}
-		files, err := reportFiles(inv, paths)
+		files, err := inv.Stored().Files(paths, base.ResultsDir, paperDir)
 		if err != nil {
 			return exit.UsageError(err)
 		}
@@ -74,10 +74,10 @@ EXIT CODES
 				_, _ = inv.WithParameters(inv.Variants, f.Run.Variants()) // an unknown variant only lacks its trade-offs
 			}
 		}
-		if err := base.SetBaseline(baseline, runs...); err != nil {
+		if err := inspect.SetBaseline(baseline, runs...); err != nil {
 			return exit.UsageError(err)
 		}
-		r, err := report.New(files, report.Options{Variants: saved.Described(inv.Known())})
+		r, err := report.New(files, report.Options{Variants: inv.Known()})
 		if err != nil {
 			return exit.UsageError(err)
 		}
@@ -98,49 +98,4 @@ EXIT CODES
 		return err
 	}
 	return c
-}
-
-// reportFiles loads the files of the paths, and the newest of each kind in folders.
-func reportFiles(inv *base.Invocation, paths []string) (files []report.File, err error) {
-	if len(paths) == 0 {
-		return report.Find(base.ResultsDir, paperDir)
-	}
-	seen := map[string]bool{}
-	for _, path := range paths {
-		var found []report.File
-		if report.IsFolder(path) {
-			found, err = report.Folder(path)
-		} else {
-			var f report.File
-			f, err = report.Load(path)
-			found = withExclusions(inv, f)
-		}
-		if err != nil {
-			return nil, err
-		}
-		for _, f := range found { // a shell may name both files of a run
-			if stem := base.PlotBase(f.Path); !seen[stem] {
-				seen[stem] = true
-				files = append(files, f)
-			}
-		}
-	}
-	return files, nil
-}
-
-// withExclusions adds the files beside a run that exclude any of its variants. The report needs them to tell which
-// newer check can clear that variant.
-func withExclusions(inv *base.Invocation, f report.File) []report.File {
-	if f.Run == nil {
-		return []report.File{f}
-	}
-	f.Run = saved.Judged(inv, f.Run, f.Path)
-	files := []report.File{f}
-	for _, file := range saved.Evidence(inv, f.Path) {
-		excluded := func(variant string) bool { return slices.Contains(f.Run.Facts.Excluded, variant) }
-		if slices.ContainsFunc(report.Excluded([]report.File{file}), excluded) {
-			files = append(files, file)
-		}
-	}
-	return files
 }

@@ -123,6 +123,6 @@ func (m machine) hybridCaveat(p *runPlan) string {
 	default:
 		return ""
 	}
-	fast := pin.FormatCPUList(slices.Sorted(slices.Values(m.fast)))
+	fast := format.CPUList(slices.Sorted(slices.Values(m.fast)))
 	return mixed + " mix fast and slow cores; -cpus " + fast + " selects the fast ones."
 }

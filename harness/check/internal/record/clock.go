@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"xidlab/harness/check/internal/recorder"
-	"xidlab/internal/pin"
 	"xidlab/internal/tsc"
 )
 
@@ -22,10 +21,16 @@ import (
 //
 // It is safe for concurrent use.
 type Clock struct {
-	ticks  pin.Clock // of the time stamp counter; nil for the other kind
+	ticks  Ticks // of the time stamp counter; nil for the other kind
 	cpus   []int
 	apart  []interval // by index in cpus
 	stamps recorder.Clock
+}
+
+// Ticks are the calibrated clock of this machine, which package pin has.
+type Ticks interface {
+	Name() string
+	Nanoseconds(ticks int64) float64
 }
 
 // NewCounter returns a clock that is a shared counter.
@@ -37,15 +42,14 @@ func NewYieldingCounter() *Clock { return &Clock{stamps: recorder.Clock{Yields: 
 
 // NewTSC returns a clock that reads the time stamp counters of the given CPUs,
 // which must include all on which a recorded worker may run. Measuring their
-// skew takes a few milliseconds per CPU, plus 100 ms to calibrate the rate.
+// skew takes a few milliseconds per CPU.
 //
 // It returns an error if the counter is missing or unreliable, or if threads
 // cannot be pinned, which the measurement requires.
-func NewTSC(cpus []int) (*Clock, error) {
+func NewTSC(cpus []int, ticks Ticks) (*Clock, error) {
 	if err := tsc.Supported(); err != nil {
 		return nil, fmt.Errorf("cannot use the time stamp counter: %w", err)
 	}
-	ticks := pin.NewClock()
 	if ticks.Name() != "tsc" {
 		return nil, errors.New("cannot use the time stamp counter: it is missing or not trusted on this machine")
 	}

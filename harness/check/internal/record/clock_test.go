@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/internal/affinity"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 )
@@ -18,7 +19,7 @@ func twoCPUs(t testing.TB) []int {
 	if len(cpus) < 2 {
 		t.Skip("one CPU: there is no skew")
 	}
-	if _, err := NewTSC(cpus[:2]); err != nil {
+	if _, err := NewTSC(cpus[:2], pin.NewClock()); err != nil {
 		t.Skip(err)
 	}
 	return cpus[:2]
@@ -67,7 +68,7 @@ func inversions(t *testing.T, cpus []int, nowB func() int64, wide int64) (bare, 
 	var wg sync.WaitGroup
 	for i, cpu := range cpus {
 		wg.Go(func() {
-			if _, err := pin.Thread(cpu); err != nil {
+			if _, err := affinity.Thread(cpu); err != nil {
 				t.Error(err)
 			}
 			for r := range int64(rounds) {
@@ -119,7 +120,7 @@ func TestWideningOfMany(t *testing.T) {
 
 func TestVerify(t *testing.T) {
 	cpus, began := twoCPUs(t), time.Now()
-	c, err := NewTSC(cpus)
+	c, err := NewTSC(cpus, pin.NewClock())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,7 +141,7 @@ func TestVerify(t *testing.T) {
 
 func TestTSCRefused(t *testing.T) {
 	twoCPUs(t)
-	if _, err := NewTSC([]int{0, 1 << 20}); err == nil || !strings.Contains(err.Error(), "skew between CPUs cannot be measured") {
+	if _, err := NewTSC([]int{0, 1 << 20}, pin.NewClock()); err == nil || !strings.Contains(err.Error(), "skew between CPUs cannot be measured") {
 		t.Errorf("a CPU that does not exist: %v", err)
 	}
 }
@@ -180,7 +181,7 @@ func BenchmarkStamp(b *testing.B) {
 			counter.stamps.Now()
 		}
 	})
-	tsc, err := NewTSC(twoCPUs(b))
+	tsc, err := NewTSC(twoCPUs(b), pin.NewClock())
 	if err != nil {
 		b.Fatal(err)
 	}

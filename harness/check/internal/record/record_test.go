@@ -380,7 +380,7 @@ func TestCapabilities(t *testing.T) {
 // race detector looks on.
 func TestThreads(t *testing.T) {
 	clocks := []*Clock{NewCounter()}
-	if tsc, err := NewTSC(pin.ReadTopology().Order()); err == nil {
+	if tsc, err := NewTSC(pin.ReadTopology().Order(), pin.NewClock()); err == nil {
 		clocks = append(clocks, tsc)
 	}
 	for _, clock := range clocks {

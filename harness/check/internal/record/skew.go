@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"xidlab/internal/pin"
+	"xidlab/internal/affinity"
 )
 
 // An interval bounds how far a CPU's counter is ahead of another's, in ticks.
@@ -47,7 +47,7 @@ func skewBetween(a, b int, nowA, nowB func() int64) (interval, error) {
 	errs := make([]error, 2)
 	for i, cpu := range []int{a, b} {
 		wg.Go(func() { // it stays locked, and its thread ends with it
-			_, errs[i] = pin.Thread(cpu)
+			_, errs[i] = affinity.Thread(cpu)
 			p.ready.Add(1)
 			for p.ready.Load() < 2 {
 				runtime.Gosched()

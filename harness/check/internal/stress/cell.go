@@ -13,10 +13,10 @@ import (
 	"xidlab/harness/check/internal/history"
 	"xidlab/harness/check/internal/record"
 	"xidlab/harness/workload"
+	"xidlab/internal/affinity"
 	"xidlab/internal/calllog"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/onerow"
-	"xidlab/internal/pin"
 	"xidlab/internal/sched"
 	"xidlab/internal/stack"
 )
@@ -63,7 +63,7 @@ type hand struct {
 	*crew
 	w    workload.Worker
 	rec  *record.Worker
-	cpu  int
+	cpu  int           // or -1
 	next chan struct{} // a window begins; closed: the end
 	done chan struct{} // the window is over
 	err  error         // a panic; read after done
@@ -201,7 +201,7 @@ func caught(who string, err *error) {
 func (c *crew) muster() error {
 	ready := make(chan error)
 	for i := range c.mode.Workers {
-		h := &hand{crew: c, w: c.run.Worker(i), rec: c.recorder.Worker(i), cpu: pin.Unknown, next: make(chan struct{}), done: make(chan struct{}, 1)}
+		h := &hand{crew: c, w: c.run.Worker(i), rec: c.recorder.Worker(i), cpu: -1, next: make(chan struct{}), done: make(chan struct{}, 1)}
 		if c.mode.CPUs != nil {
 			h.cpu = c.mode.CPUs[i%len(c.mode.CPUs)]
 		}
@@ -280,8 +280,8 @@ func (h *hand) await() (blocked string) {
 // live is the life of a worker.
 func (h *hand) live(ready chan<- error) {
 	var err error
-	if h.cpu != pin.Unknown {
-		_, err = pin.Thread(h.cpu) // it stays locked, and its thread ends with it
+	if h.cpu >= 0 {
+		_, err = affinity.Thread(h.cpu) // it stays locked, and its thread ends with it
 	}
 	ready <- err
 	for range h.next {

@@ -18,6 +18,7 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/affinity"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants/rwmutex"
@@ -34,7 +35,7 @@ var modes = sync.OnceValue(func() []Mode {
 	}
 	pinned := make(chan bool)
 	go func() {
-		_, err := pin.Thread(cpus[0])
+		_, err := affinity.Thread(cpus[0])
 		pinned <- err == nil
 	}()
 	if <-pinned {
@@ -45,7 +46,7 @@ var modes = sync.OnceValue(func() []Mode {
 
 var clocks = sync.OnceValue(func() []*record.Clock {
 	clocks := []*record.Clock{record.NewCounter()}
-	if tsc, err := record.NewTSC(pin.ReadTopology().Order()); err == nil {
+	if tsc, err := record.NewTSC(pin.ReadTopology().Order(), pin.NewClock()); err == nil {
 		clocks = append(clocks, tsc)
 	}
 	return clocks

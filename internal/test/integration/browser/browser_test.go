@@ -22,6 +22,7 @@ import (
 	"xidlab/harness/report"
 	"xidlab/harness/verdict/costs"
 	"xidlab/internal/test/sample"
+	"xidlab/variants"
 )
 
 var (
@@ -61,9 +62,9 @@ var page = sync.OnceValues(func() (string, error) {
 	for _, f := range sample.Evidence() {
 		files = append(files, report.File{Path: "20260102T010405Z-" + f.Kind + ".json", Evidence: f})
 	}
-	var known []report.Variant
+	var known []variants.Variant
 	for _, v := range sample.Variants {
-		known = append(known, report.Variant{Name: v, Summary: "one of the samples", Snapshot: "a copy of the set", Blocks: "nobody", Order: "real time", Memory: "a log", Stale: "none"})
+		known = append(known, variants.Variant{Name: v, Summary: "one of the samples", Price: variants.Price{Snapshot: "a copy of the set", Blocks: "nobody", Order: "real time", Memory: "a log", Stale: "none"}})
 	}
 	r, err := report.New(files, report.Options{Variants: known})
 	if err != nil {

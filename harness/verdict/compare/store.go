@@ -1,29 +1,28 @@
-package comparecmd
+package compare
 
 import (
 	"errors"
 	"fmt"
 	"slices"
 
-	ranking "xidlab/harness/verdict"
-	"xidlab/harness/verdict/compare"
+	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )
 
-// A finding compares the workloads stage, and beside it the store stage. Each has its own joint confidence, so the
+// A Finding compares the workloads stage, and beside it the store stage. Each has its own joint confidence, so the
 // store changes no interval or verdict of the workloads. If -row selects only cases of the store, they
 // are the only table.
-type finding struct {
-	*compare.Comparison
-	Store *compare.Comparison `json:"store,omitempty"`
+type Finding struct {
+	*Comparison
+	Store *Comparison `json:"store,omitempty"`
 
 	command []string // of the run whose variants are compared, or nil
 }
 
 // withStore compares two runs, and then the cases that ofStore selects from each.
-func withStore(a, b *measured.Run, o compare.Options, ofStore func(*measured.Run) []measured.Row,
-	judge func(a, b *measured.Run) (*compare.Comparison, error)) (finding, error) {
+func withStore(a, b *measured.Run, o Options, ofStore func(*measured.Run) []measured.Row,
+	judge func(a, b *measured.Run) (*Comparison, error)) (Finding, error) {
 	part := func(r *measured.Run) *measured.Run {
 		store := r.StoreRun()
 		references := slices.DeleteFunc(slices.Clone(r.Rows), func(row measured.Row) bool {
@@ -36,19 +35,19 @@ func withStore(a, b *measured.Run, o compare.Options, ofStore func(*measured.Run
 	store, _ := judge(part(a), part(b)) // most runs have no store stage
 	selected := func(row *measured.Row) bool { return o.Rows == nil || o.Rows.MatchString(row.Name()) }
 	switch {
-	case errors.Is(err, compare.ErrNothing) && store != nil:
+	case errors.Is(err, ErrNothing) && store != nil:
 		if !slices.ContainsFunc(append(a.Measured(), b.Measured()...), selected) {
-			return finding{Comparison: store}, nil
+			return Finding{Comparison: store}, nil
 		}
 		err = fmt.Errorf("%w; -row 'Ycsb|Tpc' compares the store stage", err)
 	case err == nil && (len(a.Store) == 0) != (len(b.Store) == 0):
 		main.Warnings = append(main.Warnings, "Only one run has a store stage, so that is not compared.")
 	}
-	return finding{Comparison: main, Store: store}, err
+	return Finding{Comparison: main, Store: store}, err
 }
 
 // compareRuns leaves out each variant that violated the contract. If -row selects one of its cases, that is a problem.
-func compareRuns(a, b *measured.Run, o compare.Options) (finding, error) {
+func compareRuns(a, b *measured.Run, o Options) (Finding, error) {
 	var problems []string
 	for side, r := range []*measured.Run{a, b} {
 		for _, variant := range r.Failed() {
@@ -64,7 +63,7 @@ func compareRuns(a, b *measured.Run, o compare.Options) (finding, error) {
 		rows = func(r *measured.Run) []measured.Row { return r.Store }
 	}
 	c, err := withStore(a.Without(a.Failed()), b.Without(b.Failed()), o, rows,
-		func(a, b *measured.Run) (*compare.Comparison, error) { return compare.Runs(a, b, o) })
+		func(a, b *measured.Run) (*Comparison, error) { return Runs(a, b, o) })
 	if err == nil {
 		c.Problems = append(c.Problems, problems...)
 	} else if problems != nil {
@@ -80,7 +79,7 @@ func violated(variant string) string {
 // pairedRows returns the final if it has both variants, and else the first samples.
 // Only the rows of one stage are paired.
 func pairedRows(r *measured.Run, a, b string) []measured.Row {
-	if finalists := ranking.FinalCases(r).Variants(); slices.Contains(finalists, a) && slices.Contains(finalists, b) {
+	if finalists := verdict.FinalCases(r).Variants(); slices.Contains(finalists, a) && slices.Contains(finalists, b) {
 		return r.Final
 	}
 	return r.Store
@@ -97,8 +96,8 @@ func latestRows(r *measured.Run) []measured.Row {
 	return rows
 }
 
-func (f finding) setFiles(a, b string) {
-	for _, c := range []*compare.Comparison{f.Comparison, f.Store} {
+func (f Finding) setFiles(a, b string) {
+	for _, c := range []*Comparison{f.Comparison, f.Store} {
 		if c != nil {
 			c.A.File, c.B.File = a, b
 		}

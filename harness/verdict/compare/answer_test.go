@@ -1,18 +1,16 @@
-package comparecmd
+package compare
 
 import (
 	"strings"
 	"testing"
-
-	"xidlab/harness/verdict/compare"
 )
 
 // comparison has a line for each letter: slower, faster, equal or undecided.
-func comparison(verdicts string) *compare.Comparison {
-	c := &compare.Comparison{A: compare.Side{Variant: "a"}, B: compare.Side{Variant: "b"}, Each: 0.99, Margin: 0.05}
+func comparison(verdicts string) *Comparison {
+	c := &Comparison{A: Side{Variant: "a"}, B: Side{Variant: "b"}, Each: 0.99, Margin: 0.05}
 	for _, letter := range verdicts {
-		l := compare.Line{Workload: "case-" + string(letter), N: 3, Verdict: map[rune]compare.Verdict{
-			's': compare.Slower, 'f': compare.Faster, 'e': compare.Same, 'u': compare.Undecided}[letter]}
+		l := Line{Workload: "case-" + string(letter), N: 3, Verdict: map[rune]Verdict{
+			's': Slower, 'f': Faster, 'e': Same, 'u': Undecided}[letter]}
 		if letter == 'u' {
 			l.Why = "too few"
 		}
@@ -40,31 +38,31 @@ func TestSentence(t *testing.T) {
 }
 
 func TestAnswerComesFirst(t *testing.T) {
-	text := func(f finding) string {
+	text := func(f Finding) string {
 		var b strings.Builder
-		if err := f.write(&b); err != nil {
+		if err := f.Write(&b); err != nil {
 			t.Fatal(err)
 		}
 		return strings.Join(strings.Fields(b.String()), " ")
 	}
 	command := strings.Fields("xbench run -with ./b -slices=3 -variant a,b,c -baseline c -o here -workload txn")
-	got := text(finding{comparison("s" + strings.Repeat("u", 9)), comparison("ff"), command})
+	got := text(Finding{comparison("s" + strings.Repeat("u", 9)), comparison("ff"), command})
 	const want = "b is faster than a in all 2 store cases. b is slower than a in 1 of 10 other cases (9 undecided). " +
 		"This command decides more: xbench run -with ./b -workload txn -variant a,b -slices 18 THE STORE"
 	if !strings.HasPrefix(got, want) || strings.Contains(got, "case-u") || !strings.Contains(got, "9 undecided: too few") ||
 		strings.Index(got, "case-f") > strings.Index(got, "case-s") {
 		t.Error(got)
 	}
-	if got := text(finding{Comparison: comparison("fu")}); !strings.Contains(got, "case-u") {
+	if got := text(Finding{Comparison: comparison("fu")}); !strings.Contains(got, "case-u") {
 		t.Errorf("a single undecided case is not listed: %s", got)
 	}
 	disturbed := comparison("u")
-	if disturbed.Lines[0].Dropped = 30; !strings.Contains(text(finding{Comparison: disturbed}), "idle machine with -slices 18") {
-		t.Error(text(finding{Comparison: disturbed}))
+	if disturbed.Lines[0].Dropped = 30; !strings.Contains(text(Finding{Comparison: disturbed}), "idle machine with -slices 18") {
+		t.Error(text(Finding{Comparison: disturbed}))
 	}
 	unequal := comparison("fu") // more samples would not help
 	unequal.Lines[1].N, unequal.Lines[1].Lo, unequal.Lines[1].Hi = 99, 2, 3
-	if got := text(finding{Comparison: unequal}); strings.Contains(got, "-slices") {
+	if got := text(Finding{Comparison: unequal}); strings.Contains(got, "-slices") {
 		t.Error(got)
 	}
 }

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package pin
+package affinity
 
 import (
 	"errors"

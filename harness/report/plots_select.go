@@ -1,13 +1,13 @@
-package plotcmd
+package report
 
 import (
 	"fmt"
 	"slices"
 	"strings"
 
-	"xidlab/cli/internal/command/base"
 	"xidlab/harness/verdict"
 	"xidlab/internal/format"
+	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )
@@ -22,21 +22,21 @@ func stagesOf(r *measured.Run) []*[]measured.Row {
 
 // onlyVariants marks the variants of r that a -variant flag selects. A name that r has only with parameters
 // selects all of those.
-func onlyVariants(r *measured.Run, list string) (*measured.Run, error) {
-	if list == "" {
+func onlyVariants(r *measured.Run, list []string) (*measured.Run, error) {
+	if list == nil {
 		return r, nil
 	}
 	shown, err := selectedNames(list, slices.Sorted(slices.Values(verdict.Variants(r))))
 	return verdict.Showing(r, shown), err
 }
 
-func selectedNames(list string, all []string) (shown []string, err error) {
-	names, err := base.VariantNames(list, all)
+func selectedNames(list []string, all []string) (shown []string, err error) {
+	names, err := parameter.Expand(list, all)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("variant %w", err)
 	}
 	for _, name := range names {
-		name, err := base.StoredName(name, all)
+		name, err := inspect.StoredName(name, all)
 		if err != nil {
 			return nil, err
 		}

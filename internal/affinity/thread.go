@@ -1,4 +1,5 @@
-package pin
+// Package affinity pins an OS thread to a CPU.
+package affinity
 
 // A Pin is an OS thread that is locked to the calling goroutine and may run on
 // one CPU only. It belongs to that goroutine, which should end without

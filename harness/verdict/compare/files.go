@@ -1,21 +1,18 @@
-package comparecmd
+package compare
 
 import (
 	"bytes"
 	"errors"
 	"fmt"
 
-	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/saved"
 	"xidlab/harness/result"
-	"xidlab/harness/verdict/compare"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
 )
 
-// compareFiles compares two results of xbench run, or two outputs of go test.
-func compareFiles(inv *base.Invocation, a, b string, o compare.Options) (none finding, err error) {
+// files compares two results of xbench run, or two outputs of go test.
+func (cfg Config) files(a, b string, o Options) (none Finding, err error) {
 	runA, outA, err := readMeasurements(a)
 	if err != nil {
 		return none, err
@@ -24,21 +21,21 @@ func compareFiles(inv *base.Invocation, a, b string, o compare.Options) (none fi
 	if err != nil {
 		return none, err
 	}
-	var c finding
+	var c Finding
 	remedy := "measure both on one machine"
 	switch {
 	case runA != nil && runB != nil:
-		c, err = compareRuns(saved.Judged(inv, runA, a), saved.Judged(inv, runB, b), o)
+		c, err = compareRuns(cfg.Judged(runA, a), cfg.Judged(runB, b), o)
 		remedy = "-across compares ratios to " + measured.Baseline + " only"
 	case runA != nil || runB != nil:
 		err = fmt.Errorf("%s and %s: one is from xbench run, the other from go test; name two files of one kind", a, b)
 	case o.Across || o.Disturbed:
 		err = errors.New("-across and -disturbed do not apply to the output of go test: leave them out")
 	default:
-		c.Comparison, err = compare.Outputs(outA, outB, o)
+		c.Comparison, err = Outputs(outA, outB, o)
 	}
 	switch {
-	case errors.Is(err, compare.ErrMachines):
+	case errors.Is(err, ErrMachines):
 		return none, fmt.Errorf("%w; %s", err, remedy)
 	case err != nil:
 		return none, err
@@ -49,7 +46,7 @@ func compareFiles(inv *base.Invocation, a, b string, o compare.Options) (none fi
 
 // readMeasurements returns a run or the output of go test, according to the file's content.
 // It reads the file once, so that it may be a pipe.
-func readMeasurements(path string) (*measured.Run, *compare.Output, error) {
+func readMeasurements(path string) (*measured.Run, *Output, error) {
 	var besideErr error
 	ext := textfile.Ext(path)
 	if ext == ".bench" { // stands for the run in the .json file beside it, if there is one
@@ -67,7 +64,7 @@ func readMeasurements(path string) (*measured.Run, *compare.Output, error) {
 		run, err := result.Decode(path, text)
 		return run, nil, err
 	}
-	out, err := compare.ParseOutput(string(text))
+	out, err := ParseOutput(string(text))
 	switch {
 	case bytes.HasPrefix(text, []byte("# xbench ")):
 		if err = besideErr; err == nil {

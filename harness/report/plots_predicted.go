@@ -1,12 +1,10 @@
-package plotcmd
+package report
 
 import (
 	"errors"
 	"fmt"
 	"slices"
 
-	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/report/plot"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
@@ -14,32 +12,32 @@ import (
 )
 
 // drawPrediction writes the slides of a prediction that was read from path.
-func (f *plotFlags) drawPrediction(inv *base.Invocation, path string, file *evidence.File) error {
-	slides, err := f.slides(inv, file)
+func (f *plotting) drawPrediction(path string, file *evidence.File) error {
+	slides, err := f.slides(file)
 	if err != nil {
 		return exit.UsageError(fmt.Errorf("%s: %w", path, err))
 	}
 	if !plot.IsFile(f.extension()) {
-		return f.writeAll(inv, path, slides)
+		return f.writeAll(path, slides)
 	}
-	if err := slides[0].WriteFile(f.out); err != nil {
+	if err := slides[0].WriteFile(f.Out); err != nil {
 		return exit.EnvironmentError(err)
 	}
-	fmt.Fprintln(inv.Out, f.out)
+	fmt.Fprintln(f.Log, f.Out)
 	return nil
 }
 
 // slides returns the plots of a prediction that -kind and -variant select.
-func (f *plotFlags) slides(inv *base.Invocation, file *evidence.File) (slides []*plot.Chart, err error) {
-	if f.mode != "" && f.mode != headlineMode || f.baseline != "" || f.extension() == ".csv" {
+func (f *plotting) slides(file *evidence.File) (slides []*plot.Chart, err error) {
+	if f.Mode != "" && f.Mode != headlineMode || f.Baseline != "" || f.extension() == ".csv" {
 		return nil, errors.New("a prediction has no modes, baseline or CSV table: give only -kind, -variant and a plot's name")
 	}
-	if f.variant != "" && f.out == "" {
+	if f.Variants != nil && f.Out == "" {
 		return nil, errors.New("-variant would overwrite the plots of the whole prediction: give -o")
 	}
 	all := slices.Concat([]*evidence.Prediction{file.Prediction}, file.Prediction.Others)
-	if f.variant != "" {
-		shown, err := selectedNames(f.variant, file.Prediction.Variants())
+	if f.Variants != nil {
+		shown, err := selectedNames(f.Variants, file.Prediction.Variants())
 		if err != nil {
 			return nil, err
 		}
@@ -53,13 +51,13 @@ func (f *plotFlags) slides(inv *base.Invocation, file *evidence.File) (slides []
 	for _, c := range plot.Predicted(file, nil) {
 		slide, legible := c.Slide()
 		if names, slides = append(names, c.Name), append(slides, slide); !legible {
-			inv.Note("the text of " + c.Name + " is too small for a slide: select fewer variants with -variant")
+			f.note("the text of " + c.Name + " is too small for a slide: select fewer variants with -variant")
 		}
 	}
 	if len(names) == 0 {
 		return nil, errors.New("the prediction has no curve: xbench report says why")
 	}
-	slides, err = plot.Select(slides, flagset.Split(f.kinds)...)
+	slides, err = plot.Select(slides, f.Kinds...)
 	if err != nil || len(slides) > 1 && plot.IsFile(f.extension()) {
 		return nil, fmt.Errorf("select one plot of the prediction with -kind: %s", format.List(names, "or"))
 	}

@@ -1,4 +1,4 @@
-package pin
+package affinity
 
 import (
 	"errors"
@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"unsafe"
+
+	"xidlab/internal/format"
 
 	"golang.org/x/sys/unix"
 )
@@ -58,7 +60,7 @@ func (p *Pin) Verify() error {
 		return fmt.Errorf("verify pin to CPU %d: %w", p.cpu, err)
 	}
 	if have.Count() != 1 || !have.IsSet(p.cpu) {
-		return fmt.Errorf("verify pin to CPU %d: the thread may run on CPUs %s", p.cpu, FormatCPUList(members(&have)))
+		return fmt.Errorf("verify pin to CPU %d: the thread may run on CPUs %s", p.cpu, format.CPUList(members(&have)))
 	}
 	at, err := current()
 	if err != nil {

@@ -1,11 +1,11 @@
-package base
+package scorecard
 
 import (
 	"strings"
 	"testing"
 
 	"xidlab/harness/verdict"
-	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
 )
@@ -21,11 +21,11 @@ func TestAnotherBaselineKeepsTheChoice(t *testing.T) {
 		}
 		r.Rows = append(r.Rows, row)
 	}
-	if err := SetBaseline("b", r); err != nil {
+	if err := inspect.SetBaseline("b", r); err != nil {
 		t.Fatal(err)
 	}
 	const want = "Choose a or b, but this run cannot tell which is fastest: a has 0.78×"
-	if got := scorecard.Headline(verdict.Decide(r)); !strings.HasPrefix(got, want) {
+	if got := Headline(verdict.Decide(r)); !strings.HasPrefix(got, want) {
 		t.Error(got)
 	}
 }
