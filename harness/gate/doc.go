@@ -1,12 +1,16 @@
 // Package gate decides whether one build of a program is slower than another, even on a noisy machine.
 //
+// [Run] takes a [Config] with a base commit and the benchmarks. It builds and measures both sides, writes the reports,
+// and returns the verdict. [SelfTest] returns the gate's error rates on this machine. Read run.go first.
+//
+// # Method
+//
 // A benchmark is measured in blocks of four fresh processes that do the same work. A fair coin
 // chooses the order ABBA or BAAB, where A is the base and B is the build under test. A block
 // yields one number, x = ln((B·B)/(A·A))/2, from the four times. The tests use only the sign of x
-// and whether x is below a limit. [Evidence] computes each test's e-value, a number that grows
-// with the evidence against chance, and [Rule] turns those into a verdict. A block affected by
-// external load is dropped; that decision does not depend on the measured times (see
-// [Disturbance]).
+// and whether x is below a limit. Each test has an e-value, a number that grows
+// with the evidence against chance, and a rule turns those into a verdict. A block affected by
+// external load is dropped; that decision does not depend on the measured times.
 //
 // False FAILs are bounded as follows. If the builds are equal, the four processes of a block run
 // the same code, however noisy, drifting or autocorrelated the machine is. The coin alone decides
@@ -17,7 +21,7 @@
 // slowdowns are detected depends on the noise; [SelfTest] measures it. A gross slowdown and a rise
 // in allocations fail by quicker rules, which assume independent samples. TestQuickErrorRates has their rates.
 //
-// Samples are short, so that a verdict is cheap. [LongSamples] check it in the steady state. They and
+// Samples are short, so that a verdict is cheap. Long samples check it in the steady state. They and
 // each custom metric add tests of the same kind, among which a benchmark's alpha/m is divided.
 //
 // The gate runs Go test binaries with equal settings and reads only their output and resource usage,
@@ -61,7 +65,7 @@
 //
 // # Code layout
 //
-// The blocks take turns among [Options.Layouts] random link orders, and as many others confirm a FAIL. From Go 1.25,
+// The blocks take turns among [Config.Layouts] random link orders, and as many others confirm a FAIL. From Go 1.25,
 // each function also starts on a cache line. Orders still differ, so the error bounds are approximate, and a benchmark
 // that may be slower gets further ones, unless Layouts is 1. A Go before 1.23 has one order, and a note warns of that.
 //

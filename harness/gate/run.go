@@ -1,217 +1,190 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 	"time"
+
+	"xidlab/harness/gate/internal/experiment"
+	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/build"
+	"xidlab/internal/exit"
+	"xidlab/internal/format"
 )
 
-// A Config specifies how to run the gate. [Run] does not modify it.
-type Config struct {
-	Rule   Rule
-	Seed   uint64        // seeds the block orders and the order of benchmarks
-	Budget time.Duration // approximate time limit, including the time spent before an interruption
-	// Layouts are the seeds of the link orders (random code layouts) that the blocks of the first
-	// phase use in turn. Confirm holds the seeds for the second phase, which retests each FAIL. The
-	// two lists should differ, so that a slowdown caused only by a link order is not confirmed.
-	Layouts, Confirm []uint64
-	// Slice takes one sample of the benchmark in a new process, for the given side and link order. An
-	// error ends the run, unless Slice has set b.Error.
-	Slice func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
-	// Prepare, if it is not nil, is called before the first block of the second phase, which confirms
-	// a FAIL.
-	Prepare func(ctx context.Context) error
-	// Save, if it is not nil, is called periodically and at the end.
-	Save func(*State) error
-	// Progress, if it is not nil, is called after each block.
-	Progress func(Progress)
-	// Now is the clock for the budget, normally time.Now.
-	Now func() time.Time
-
-	// [Experiment.Config] sets these.
-	longSlice     func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
-	calibrateLong func(ctx context.Context, b *Subject) error
-	calibrate     func(ctx context.Context, b *Subject) error
-	looked        func(Benchmark) (xs []float64, everyPair bool)
-	amend         func(Report) Report // adds what the blocks cannot show
-	tolerance     float64             // [Options.AllocTolerance]
-	relink        bool                // see [Config.layout]
-	accepted      []string            // see [Options.Accept]
+// A Report is the result of [Run].
+type Report struct {
+	// Err is nil after a PASS. Otherwise it has the headline and the exit code of the verdict.
+	Err error
 }
 
-// A State holds the progress of a run, so that it can resume after an interruption.
-type State struct {
-	Schema   int           `json:"schema"`
-	Key      string        `json:"key"` // identifies the sources and settings; see [Experiment.Key]
-	Seed     uint64        `json:"seed"`
-	Spent    time.Duration `json:"spent_ns"`
-	Subjects []*Subject    `json:"benchmarks"`
-}
-
-// StateSchema is the version of [State].
-const StateSchema = 1
-
-// A Subject is a benchmark with its calibration and the blocks measured so far.
-type Subject struct {
-	Benchmark
-	Iterations int     `json:"iterations"` // iterations per process
-	Usual      Usual   `json:"usual"`
-	Untimed    string  `json:"untimed,omitempty"` // why the benchmark's time cannot be measured, or ""
-	First      []Block `json:"first"`             // blocks of each phase, in the order of measurement
-	Confirming []Block `json:"confirming,omitempty"`
-
-	Error        string        `json:"error,omitempty"`        // why the benchmark cannot be compared, or ""
-	Uncalibrated bool          `json:"uncalibrated,omitempty"` // the budget was too small to calibrate the benchmark
-	Cost         time.Duration `json:"block_ns,omitempty"`     // expected duration of a block
-	// ByTime lets package testing choose the iteration count of each process. Benchmarks that use
-	// RunParallel need this, because package testing sizes their batches while it chooses the count.
-	// Without it, contention on RunParallel's shared counter would dominate the time of a very short
-	// loop body.
-	ByTime bool `json:"by_time,omitempty"`
-	// Gross is set if the working tree took at least three times as long as the base during
-	// calibration. No block is dropped then, because external load cannot hide so large a difference.
-	Gross bool `json:"gross,omitempty"`
-	// Rounded is set if a profile has shown that allocation counts rise by one only because package
-	// testing rounds them down.
-	Rounded bool `json:"rounded,omitempty"`
-
-	Long      LongSamples     `json:"long,omitzero"`
-	Units     map[string]Unit `json:"units,omitempty"`     // the custom metrics that are judged
-	Identical *[2]Slice       `json:"identical,omitempty"` // a sample of each side, if the benchmark passes by identity
-
-	exposure exposure
-	optional bool // see [Options.Optional]
-}
-
-// A Progress describes the latest block and how far the run has advanced.
-type Progress struct {
-	Subject *Subject
-	Report  Report // the current report for the benchmark
-	Decided int    // number of benchmarks that have a verdict, and of all benchmarks
-	Total   int
-	Left    time.Duration // remaining budget
-}
-
-// mostDropped is how many of the blocks of a phase may be dropped for each that is
-// allowed to count.
-const mostDropped = 2
-
-// saveEvery is how much work an interruption that gives no warning may cost.
-const saveEvery = 2 * time.Second
-
-// Run measures until every benchmark in the state has a verdict or the budget is spent. Benchmarks that
-// look slower go first, and then the others are finished one by one. After an error, the state is as it
-// was after the last complete block.
-func Run(ctx context.Context, cfg *Config, s *State) error {
-	began, before := cfg.Now(), s.Spent
-	saved := began
-	var unsaved error
-	save := func() error {
-		s.Spent = before + cfg.Now().Sub(began)
-		if cfg.Save != nil {
-			unsaved = cfg.Save(s)
-		}
-		return unsaved
+// Run compares the working tree with the base, and writes the reports. It resumes an interrupted run of the same
+// sources and settings. It returns no report if it has ended without a verdict; see [Withdraw].
+func Run(ctx context.Context, c Config) (_ *Report, err error) {
+	o, notes, err := c.options(ctx)
+	if err != nil {
+		return nil, err
 	}
-	err := cfg.rounds(ctx, s, func() (left time.Duration, err error) {
-		now := cfg.Now()
-		if now.Sub(saved) >= saveEvery {
-			saved = now
-			err = save()
-		}
-		return cfg.Budget - before - now.Sub(began), err
-	})
-	if unsaved != nil {
-		return err // which says so; another try would say it twice
+	began := time.Now()
+	if err := removeJUnit(c.JUnit); err != nil { // a killed run could not do it later
+		return nil, exit.EnvironmentError(err)
 	}
-	return errors.Join(err, save())
+	old, err := c.resumable(ctx, o)
+	if err != nil {
+		return nil, stopped(ctx, err, false)
+	}
+	c.Stage("building both sides")
+	o.Budget = c.Budget
+	logged, measured := len(notes), false // the log has the first notes, and the table gets the others
+	o.OnNote = func(text string) {
+		if slices.Contains(notes, text) {
+			return
+		}
+		if notes = append(notes, text); !measured || c.JSON {
+			c.note(text)
+			logged++
+		}
+	}
+	e, err := experiment.Open(ctx, *o)
+	if err != nil {
+		return nil, stopped(ctx, err, old != nil)
+	}
+	keep := false // the saved state is of use to the next run
+	defer func() { err = exit.Join(err, coded(e.Close(keep))) }()
+	key, err := e.Key()
+	if err != nil {
+		return nil, coded(err)
+	}
+	for _, text := range append(c.modelNotes(), treeNotes(e)...) {
+		o.OnNote(text)
+	}
+	state, resumed := old, old != nil && old.Key == key
+	if keep = resumed; resumed {
+		fmt.Fprintf(c.Log, "resuming an interrupted run after %v of measuring\n", old.Spent.Round(time.Second/10))
+		err = e.Calibrate(ctx, state)
+	} else {
+		if old != nil {
+			o.OnNote("ignoring the interrupted run: its sources or settings were different")
+		}
+		c.Stage("calibrating")
+		state, err = e.Start(ctx)
+	}
+	if err != nil {
+		return nil, stopped(ctx, err, keep)
+	}
+	state.Key, keep = key, true
+	if err := c.measure(ctx, e, state, resumed); err != nil {
+		return nil, stopped(ctx, err, true)
+	}
+	measured = true
+	r := e.Result(state)
+	if r.Verdict == experiment.Fail {
+		c.Stage("profiling")
+	}
+	if err := e.Explain(ctx, state, r, c.Profiles); err != nil {
+		return nil, stopped(ctx, err, true)
+	}
+	r.Took, r.Notes, r.Resumed = time.Since(began), notes, resumed
+	report := &Report{Err: verdictError(r.Verdict, r.Headline())}
+	if r.Verdict == experiment.Error {
+		report.Err = exit.UsageError(fmt.Errorf("%s; %s", r.Headline(), format.Line(r.Cause())))
+	}
+	if err := cmp.Or(c.report(r, logged), c.writeSamples(state)); err != nil {
+		return report, exit.EnvironmentError(fmt.Errorf("%w; run the same command with a writable output to reuse the measurements", err))
+	}
+	keep = false
+	return report, nil
 }
 
-// rounds calls check before each block.
-func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Duration, error)) error {
-	prepare, q := cfg.Prepare, newQueue(cfg, s.Subjects)
-	for {
-		left, err := check()
-		if err != nil || left <= 0 {
-			return err
-		}
-		at := q.next(left)
-		switch long := cfg.dueLong(s.Subjects, q.reports, left, at >= 0 && q.ranks[at].class < postponed); {
-		case long >= 0:
-			at, err = long, cfg.longBlock(ctx, s.Subjects[long], left)
-		case at < 0:
-			return nil
-		case s.Subjects[at].Uncalibrated:
-			if err = cfg.calibrate(ctx, s.Subjects[at]); s.Subjects[at].Uncalibrated {
-				return err // the budget has ended
-			}
-		case !q.reports[at].needs.confirmation:
-			err = cfg.block(ctx, s.Subjects[at], first)
-		default:
-			if prepare != nil {
-				err, prepare = prepare(ctx), nil
-			}
-			if err == nil {
-				err = cfg.block(ctx, s.Subjects[at], confirmation)
+// resumable returns what an interrupted run has left, and gives o its seed unless the config has one.
+func (c *Config) resumable(ctx context.Context, o *experiment.Options) (*experiment.State, error) {
+	if c.Fresh {
+		return nil, nil
+	}
+	file, err := experiment.FindState(ctx, o.Dir)
+	if err != nil {
+		return nil, err
+	}
+	s, err := experiment.LoadState(file)
+	if s != nil && c.Seed == nil {
+		o.Seed = s.Seed
+	}
+	return s, err
+}
+
+func treeNotes(e *experiment.Experiment) (notes []string) {
+	if e.Dirty > 0 {
+		notes = append(notes, "the comparison includes "+format.Plural(e.Dirty, "uncommitted change")+" in the working tree")
+	}
+	if e.Unchanged {
+		notes = append(notes, "the working tree equals the base, "+e.Commit[:12]+
+			", so both sides are the same; -base HEAD~1 tests the last commit")
+	}
+	return notes
+}
+
+// measure adds blocks to the state until the budget ends. A resumed run gets at least one more block.
+func (c *Config) measure(ctx context.Context, e *experiment.Experiment, s *experiment.State, resumed bool) error {
+	cfg := e.Config()
+	if cfg.Budget = e.Left(); resumed {
+		cfg.Budget = max(cfg.Budget, s.Spent+time.Second)
+		for _, b := range s.Subjects {
+			if !b.Uncalibrated {
+				cfg.Budget = max(cfg.Budget, s.Spent+b.Cost+time.Second)
 			}
 		}
-		if err != nil {
-			return err
-		}
-		if q.update(at); cfg.Progress != nil {
-			r := q.reports[at]
-			if r.Verdict == Pass { // without long samples, allocations are judged only at the end
-				r = cfg.Rule.final(s.Subjects[at], cfg.tolerance)
-			}
-			if cfg.amend != nil {
-				r = cfg.amend(r)
-			}
-			cfg.Progress(Progress{Subject: s.Subjects[at], Report: r, Decided: q.decided(), Total: len(s.Subjects), Left: left})
+	}
+	cfg.Save = func(s *experiment.State) error { return s.Save(e.StatePath()) }
+	cfg.Progress = func(at experiment.Progress) {
+		if at.Report.Verdict != experiment.Undecided {
+			c.Progress(fmt.Sprintf("%3d of %d  %v", at.Decided, at.Total, at.Report), true)
+		} else {
+			c.Progress(fmt.Sprintf("%d of %d decided, %v left  %v", at.Decided, at.Total, at.Left.Round(time.Second), at.Report), false)
 		}
 	}
+	if c.Pace != nil {
+		sample, now := cfg.Slice, time.Time{}
+		cfg.Now = func() time.Time { return now }
+		cfg.Slice = func(ctx context.Context, b *experiment.Subject, side experiment.Side, layout uint64) (experiment.Slice, error) {
+			now = now.Add(c.Pace())
+			return sample(ctx, b, side, layout)
+		}
+	}
+	return experiment.Run(ctx, cfg, s)
 }
 
-// longBlock adds a long block to b, unless calibration shows that it is needless or too long.
-func (cfg *Config) longBlock(ctx context.Context, b *Subject, left time.Duration) error {
-	if b.Long.Iterations == 0 {
-		if err := cfg.calibrateLong(ctx, b); err != nil || b.Long.Needless || b.Long.Cost > left {
-			return fatal(ctx, b, err)
-		}
+// stopped returns the error of a run that has no verdict.
+func stopped(ctx context.Context, err error, saved bool) error {
+	switch {
+	case ctx.Err() == nil:
+		return coded(err)
+	case saved:
+		return exit.WithCode(exit.Interrupted, errors.New("interrupted: run the same command to resume"))
 	}
-	return cfg.block(ctx, b, longPhase)
+	return exit.WithCode(exit.Interrupted, errors.New("interrupted before anything was measured"))
 }
 
-// fatal returns the error of a sample if it ends the run, and not only the measurement of b.
-func fatal(ctx context.Context, b *Subject, err error) error {
-	if ctx.Err() != nil || b.Error != "" || errors.Is(err, errObstacle) {
-		return ctx.Err()
+// coded chooses the exit code of what went wrong.
+func coded(err error) error {
+	switch _, refused := errors.AsType[*host.Error](err); {
+	case err == nil, errors.Is(err, context.Canceled):
+		return err
+	case refused, errors.Is(err, build.ErrEnvironment):
+		return exit.EnvironmentError(err)
 	}
-	return err
+	return exit.UsageError(err)
 }
 
-// block adds a block to b.
-func (cfg *Config) block(ctx context.Context, b *Subject, phase phase) error {
-	blocks, layouts, sample := &b.First, cfg.Layouts, cfg.Slice
-	switch phase {
-	case confirmation:
-		blocks, layouts = &b.Confirming, cfg.Confirm
-	case longPhase:
-		blocks, sample = &b.Long.Blocks, cfg.longSlice
+// verdictError is the exit code of a verdict.
+func verdictError(v experiment.Verdict, line string) error {
+	switch v {
+	case experiment.Pass:
+		return nil
+	case experiment.Fail:
+		return exit.WithCode(exit.Failed, errors.New(line))
 	}
-	i := len(*blocks)
-	block := Block{Swapped: coin(cfg.Seed, b.ID(), phase, i), Layout: cfg.layout(layouts, *blocks)}
-	// External load does not change allocation counts, so a block that they need runs to its end.
-	counting := phase == first && len(complete(*blocks)) < exactBlocks && allocatesMore(bySide(*blocks), cfg.tolerance)
-	for k := range sliceCount {
-		slice, err := sample(ctx, b, block.Side(k), block.Layout)
-		if err != nil {
-			return fatal(ctx, b, err)
-		}
-		block.Slices = append(block.Slices, slice)
-		if slice.Disturbed != "" && !counting {
-			break
-		}
-	}
-	*blocks = append(*blocks, block)
-	return nil
+	return exit.WithCode(exit.Inconclusive, errors.New(line))
 }

@@ -1,259 +1,107 @@
 package gate
 
 import (
-	"bufio"
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"math/rand/v2"
 	"os"
+	"path/filepath"
+	"strconv"
 	"time"
+
+	"xidlab/harness/gate/internal/experiment"
+	"xidlab/internal/evidence"
+	"xidlab/internal/exit"
 )
 
-// A SelfTest measures the gate's error rates by running it many times on two builds of the same
-// sources. In unchanged runs no benchmark should FAIL; in the other runs some benchmarks of B are
-// slowed by a known ratio, and those should FAIL.
-type SelfTest struct {
-	Same, Slowed int     // number of runs without a slowdown, and with one
-	Slowdown     float64 // the injected slowdown, as a fraction
-	Budget       time.Duration
-	File         string // each run is appended to this file; runs already in it are not repeated
-	Header       Header
-	Progress     func(done, total int, r *Record)
-
-	Costs int // number of further runs with each of the costs Periodic and OneTime
+// Trials are the runs of a self-test.
+type Trials struct {
+	Same, Slowed, Costs int     // Costs counts both the runs with a periodic cost and those with a one-time cost
+	Slowdown            float64 // a fraction
+	File                string  // gets each run, and a later self-test goes on where it ends; or ""
+	// Reuse takes the result from File if that has all runs. Nothing is built then, so the sources may have changed.
+	Reuse bool
 }
 
-// A Header is the first line of a self-test's file.
-type Header struct {
-	Schema  int           `json:"schema"`
-	Key     string        `json:"key"`
-	Xbench  string        `json:"xbench"`
-	Command []string      `json:"command"`
-	Machine string        `json:"machine"`
-	Began   time.Time     `json:"began"`
-	Rule    Rule          `json:"rule"`
-	Slice   time.Duration `json:"slice_ns"`
-	Seed    uint64        `json:"seed"`
-	Budget  time.Duration `json:"budget_ns"`
-	Slow    float64       `json:"slow"`
-	Long    time.Duration `json:"long_ns,omitempty"`
-}
-
-// A Record is the result of one run of a self-test.
-type Record struct {
-	Run        int             `json:"run"`
-	Slowed     bool            `json:"slowed"` // some benchmarks were slowed
-	Seed       uint64          `json:"seed"`
-	Verdict    Verdict         `json:"verdict"`
-	Took       time.Duration   `json:"took_ns"`
-	Benchmarks []RecordedBench `json:"benchmarks"`
-	Cost       Cost            `json:"cost,omitempty"`
-}
-
-// A RecordedBench is the result of one benchmark in a [Record].
-type RecordedBench struct {
-	Name     string     `json:"name"`
-	Slowed   bool       `json:"slowed,omitempty"`
-	Verdict  Verdict    `json:"verdict"`
-	Blocks   int        `json:"blocks"`
-	Dropped  int        `json:"dropped,omitempty"`
-	Slowdown float64    `json:"slowdown"`
-	Reason   string     `json:"reason,omitempty"`
-	Long     LongStatus `json:"long,omitempty"`
-}
-
-// String summarizes the run in one line.
-func (r *Record) String() string {
-	kind := "A against A"
-	if r.Slowed {
-		kind = "A against A slowed"
+// SelfTest runs the gate on unchanged and slowed copies of the working tree, and writes the rates of its verdicts to
+// c.Out. The caller gives origin the command and the machine. SelfTest returns a copy with the rates, or nil if no run
+// has ended. The error also says if the rates are too bad.
+func SelfTest(ctx context.Context, c Config, t Trials, origin evidence.File) (*evidence.File, error) {
+	h, records, err := experiment.ReadSelfTest(t.File)
+	if err != nil {
+		return nil, coded(err)
 	}
-	if r.Cost != "" {
-		kind = string(r.Cost) + " cost"
+	if c.selfTest = true; c.Seed == nil && h.Key != "" {
+		c.Seed = new(h.Seed)
 	}
-	blocks, dropped, found, slowed, wrong := 0, 0, 0, 0, 0
-	for _, b := range r.Benchmarks {
-		blocks, dropped = blocks+b.Blocks, dropped+b.Dropped
-		switch {
-		case b.Slowed && b.Verdict == Fail:
-			found++
-		case b.Verdict == Fail:
-			wrong++
-		}
-		if b.Slowed {
-			slowed++
-		}
-	}
-	line := fmt.Sprintf("%-18s  %-12s  %5.1f s, %d blocks, %d dropped", kind, r.Verdict, r.Took.Seconds(), blocks, dropped)
-	if slowed > 0 {
-		line += fmt.Sprintf(", found %d of %d", found, slowed)
-	}
-	if wrong > 0 {
-		line += fmt.Sprintf(", FALSE FAIL %d", wrong)
-	}
-	return line
-}
-
-// Run performs the remaining runs of the self-test and returns all records. The experiment e must
-// compare the working tree with itself.
-func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, err error) {
-	key, err := e.Key()
+	o, _, err := c.options(ctx)
 	if err != nil {
 		return nil, err
 	}
-	t.Header.Schema, t.Header.Key, t.Header.Long = StateSchema, key, e.Long
-	t.Header.Rule, t.Header.Slice, t.Header.Seed, t.Header.Budget, t.Header.Slow = e.Rule, e.Slice, e.Seed, t.Budget, t.Slowdown
-	out, records, err := t.open()
-	if err != nil {
-		return nil, err
+	if t.Reuse && len(records) > 0 && h.Long == 0 { // recorded without long samples, which those runs need
+		t.Costs = 0
 	}
-	defer out.Close()
-	if err := e.buildConfirming(ctx); err != nil {
-		return records, err
-	}
-	start, err := e.Start(ctx)
-	if err != nil {
-		return records, err
-	}
-	total := t.Same + t.Slowed + 2*t.Costs
-	for i := len(records); ; i++ {
-		var r *Record
-		if slowed, cost, ok := t.next(records); ok && cost == "" {
-			r, err = t.one(ctx, e, start, i, slowed, cost)
-		} else if ok {
-			r, err = t.withCost(ctx, e, start, i, cost)
+	wanted := t.Same + t.Slowed + 2*t.Costs
+	here := origin.Env.Fingerprint()
+	if !t.Reuse || len(records) < wanted {
+		test := experiment.SelfTest{
+			Same: t.Same, Slowed: t.Slowed, Costs: t.Costs, Slowdown: t.Slowdown, Budget: c.Budget, File: t.File,
+			Header: experiment.Header{Xbench: origin.Xbench, Command: origin.Command, Began: time.Now(), Machine: here},
 		}
-		if r == nil {
-			return records, err
-		}
-		if err := json.NewEncoder(out).Encode(r); err != nil {
-			return records, &EnvironmentError{Err: err}
-		}
-		records = append(records, *r)
-		if t.Progress != nil {
-			t.Progress(i+1, total, r)
-		}
+		records, err = c.try(ctx, *o, &test)
+		h = test.Header
+	} else if h.Machine != here {
+		return nil, exit.UsageError(fmt.Errorf("%s was recorded on %s, but this machine is %s: save it on the original machine", t.File, h.Machine, here))
 	}
-}
-
-// one is a whole run.
-func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, i int, slowed bool, cost Cost) (*Record, error) {
-	s := &State{Schema: StateSchema, Seed: e.Seed + uint64(i)}
-	for _, b := range start.Subjects {
-		s.Subjects = append(s.Subjects, new(*b))
-	}
-	e.Slow, e.injection = map[string]int{}, injection{cost, map[Benchmark]float64{}}
-	defer func() { e.injection = injection{} }()
-	if slowed { // a third of them, drawn
-		rng := rand.New(rand.NewPCG(s.Seed, 0x736c6f77)) // "slow"
-		for _, at := range rng.Perm(len(s.Subjects))[:max(len(s.Subjects)/3, 1)] {
-			e.injection.shares[s.Subjects[at].Benchmark] = t.Slowdown
-		}
-	}
-	cfg := e.Config()
-	cfg.Seed, cfg.Budget, cfg.Prepare = s.Seed, t.Budget, nil
-	if err := Run(ctx, cfg, s); err != nil {
-		return nil, err
-	}
-	r := &Record{Run: i, Slowed: slowed && cost != OneTime, Seed: s.Seed, Took: s.Spent, Cost: cost}
-	var reports []Report
-	for _, b := range s.Subjects {
-		f := e.Rule.final(b, e.AllocTolerance)
-		reports = append(reports, f)
-		name := b.Benchmark.String()
-		r.Benchmarks = append(r.Benchmarks, RecordedBench{
-			Name: name, Slowed: r.Slowed && b.Iterations > 0 && e.injection.shares[b.Benchmark] > 0, Verdict: f.Verdict, Blocks: f.First.N + f.Confirmed.N,
-			Dropped: f.Dropped, Slowdown: f.First.Slowdown, Reason: f.Reason, Long: f.Long.Status,
-		})
-	}
-	r.Verdict = Overall(reports)
-	return r, nil
-}
-
-// open opens the file for appending and reads what it has. A line that was cut off
-// by an interruption is removed.
-func (t *SelfTest) open() (out io.WriteCloser, records []Record, err error) {
-	if t.File == "" {
-		return discard{}, nil, nil
-	}
-	h, records, whole, err := readRecords(t.File)
-	if err != nil {
-		return nil, nil, err
-	}
-	want := t.Header
-	if whole > 0 && (h.Key != want.Key || h.Rule != want.Rule || h.Budget != want.Budget || h.Slow != want.Slow || h.Long != want.Long || h.Machine != want.Machine) {
-		return nil, nil, fmt.Errorf("%s was recorded with another build, machine or setting: choose another file with -o", t.File)
-	}
-	f, err := os.OpenFile(t.File, os.O_CREATE|os.O_WRONLY, 0o666)
+	rates := experiment.Count(h, records)
 	if err == nil {
-		err = f.Truncate(int64(whole))
+		err = ratesError(experiment.Verdict(rates.Verdict))
 	}
-	if err == nil {
-		_, err = f.Seek(0, io.SeekEnd)
+	if len(records) == 0 {
+		return nil, err
 	}
-	if err == nil && whole == 0 {
-		err = json.NewEncoder(f).Encode(t.Header)
+	if err := experiment.WriteRates(c.Out, rates); err != nil {
+		return nil, exit.EnvironmentError(err)
 	}
-	if err != nil {
-		return nil, nil, &EnvironmentError{Err: err}
-	}
-	return f, records, nil
-}
-
-// ReadSelfTest reads the header and the complete records from a self-test's file. Both are empty if
-// the file does not exist.
-func ReadSelfTest(file string) (Header, []Record, error) {
-	h, records, _, err := readRecords(file)
-	return h, records, err
-}
-
-// readRecords also returns how many bytes are whole lines.
-func readRecords(file string) (h Header, records []Record, whole int, err error) {
-	data, err := os.ReadFile(file)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return h, nil, 0, &EnvironmentError{Err: err}
-	}
-	whole = bytes.LastIndexByte(data, '\n') + 1
-	lines := bufio.NewScanner(bytes.NewReader(data[:whole]))
-	lines.Buffer(nil, 1<<24)
-	for n := 0; lines.Scan(); n++ {
-		if n == 0 {
-			if json.Unmarshal(lines.Bytes(), &h) != nil || h.Key == "" {
-				return h, nil, 0, fmt.Errorf("%s is not a self-test file: choose another file with -o", file)
-			}
-			continue
+	origin.SelfTest, origin.Partial, rates.Wanted = rates, len(records) < wanted, wanted
+	if t.File != "" {
+		rates.Records = filepath.Base(t.File)
+		// The file may have been begun by an earlier command.
+		if first, all, err := experiment.ReadSelfTest(t.File); err == nil && len(all) == len(records) {
+			origin.Xbench, origin.Command, origin.Started = first.Xbench, first.Command, first.Began
 		}
-		var r Record
-		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
-			return h, nil, 0, fmt.Errorf("%s:%d is damaged: %w", file, n+1, err)
+		if info, err := os.Stat(t.File); err == nil && !origin.Partial {
+			origin.Finished = info.ModTime() // when the last run was appended
 		}
-		records = append(records, r)
 	}
-	return h, records, whole, nil
+	return &origin, err
 }
 
-// SelfTestSeed returns the seed of the self-test that is recorded in the file, if any.
-func SelfTestSeed(file string) (seed uint64, ok bool, err error) {
-	f, err := os.Open(file)
-	if errors.Is(err, os.ErrNotExist) {
-		return 0, false, nil
-	}
+// try does the runs that the test still lacks, and returns all that have ended.
+func (c *Config) try(ctx context.Context, o experiment.Options, t *experiment.SelfTest) (_ []experiment.Record, err error) {
+	c.Stage("building")
+	e, err := experiment.Open(ctx, o)
 	if err != nil {
-		return 0, false, &EnvironmentError{Err: err}
+		return nil, coded(err)
 	}
-	defer f.Close()
-	var h Header
-	if json.NewDecoder(f).Decode(&h) != nil || h.Key == "" {
-		return 0, false, nil // what is wrong with it is said later
+	defer func() { err = exit.Join(err, coded(e.Close(false))) }()
+	t.Progress = func(done, total int, r *experiment.Record) {
+		fmt.Fprintf(c.Log, "%*d of %d  %s\n", len(strconv.Itoa(total)), done, total, r)
 	}
-	return h.Seed, true, nil
+	records, err := t.Run(ctx, e)
+	if err == nil || ctx.Err() == nil {
+		return records, coded(err)
+	}
+	hint := ""
+	if t.File != "" {
+		hint = ": run the same command to resume"
+	}
+	return records, exit.WithCode(exit.Interrupted, fmt.Errorf("interrupted after %d runs%s", len(records), hint))
 }
 
-type discard struct{}
-
-func (discard) Write(p []byte) (int, error) { return len(p), nil }
-func (discard) Close() error                { return nil }
+// ratesError is the exit code of a self-test.
+func ratesError(v experiment.Verdict) error {
+	if v == experiment.Fail {
+		return verdictError(v, "the gate's error rates exceed their limits")
+	}
+	return verdictError(v, "most runs are inconclusive: this machine is too noisy, or the budget too small")
+}

@@ -1,88 +1,70 @@
 package gate
 
 import (
-	"bytes"
-	"os"
+	"encoding/json"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
 
+	"xidlab/harness/gate/internal/experiment"
+	"xidlab/internal/evidence"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
 
-// records are so many runs of a kind with a verdict; one of two benchmarks is
-// slowed in a slowed one, and has that verdict.
-func records(n int, slowed bool, v Verdict) (list []Record) {
-	for range n {
-		list = append(list, Record{Slowed: slowed, Verdict: v, Took: time.Second, Benchmarks: []RecordedBench{
-			{Name: "X", Slowed: slowed, Verdict: v, Blocks: 7}, {Name: "Y", Verdict: Pass, Blocks: 7},
-		}})
+// selfTestFile is a file of a self-test with three runs.
+func selfTestFile(t *testing.T, machine string) string {
+	t.Helper()
+	var lines []string
+	for _, v := range []any{
+		experiment.Header{Schema: experiment.StateSchema, Key: "k", Xbench: "v0.0.9", Command: []string{"xbench", "gate", "-self-test"}, Machine: machine,
+			Began: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Rule: experiment.Rule{Threshold: 0.05, Alpha: 0.01}, Slow: 0.12, Budget: 25 * time.Second, Seed: 9},
+		experiment.Record{Run: 0, Verdict: experiment.Pass, Took: 10 * time.Second, Benchmarks: []experiment.RecordedBench{{Name: "X", Verdict: experiment.Pass, Blocks: 7, Dropped: 1}, {Name: "Y", Verdict: experiment.Pass, Blocks: 8}}},
+		experiment.Record{Run: 1, Slowed: true, Verdict: experiment.Fail, Took: 20 * time.Second, Benchmarks: []experiment.RecordedBench{{Name: "X", Slowed: true, Verdict: experiment.Fail, Blocks: 9}, {Name: "Y", Verdict: experiment.Inconclusive, Blocks: 9}}},
+		experiment.Record{Run: 2, Verdict: experiment.Pass, Took: 30 * time.Second, Benchmarks: []experiment.RecordedBench{{Name: "X", Verdict: experiment.Pass, Blocks: 7}, {Name: "Y", Verdict: experiment.Pass, Blocks: 7}}},
+	} {
+		line, err := json.Marshal(v)
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines = append(lines, string(line))
 	}
-	return list
+	file := filepath.Join(t.TempDir(), "self.jsonl")
+	testfile.Write(t, file, strings.Join(lines, "\n")+"\n"+`{"run": 3, cut`)
+	return file
 }
 
-func TestRates(t *testing.T) {
-	join := func(lists ...[]Record) (all []Record) {
-		for _, l := range lists {
-			all = append(all, l...)
-		}
-		return all
+// A file with all the runs that are asked for is summarised, and nothing is built for it.
+func TestSelfTestReusesItsFile(t *testing.T) {
+	c, out := config(2), new(strings.Builder)
+	c.Base, c.Out, c.Stage = "", out, func(what string) { t.Fatal(what) }
+	trials := Trials{Same: 2, Slowed: 1, Reuse: true, File: selfTestFile(t, new(evidence.Env).Fingerprint())}
+	f, err := SelfTest(t.Context(), c, trials, evidence.File{})
+	if err != nil || !strings.Contains(out.String(), "runs, A against A slowed") {
+		t.Fatalf("%v\n%s", err, out)
 	}
-	for _, c := range []struct {
-		name    string
-		records []Record
-		want    Verdict
-	}{
-		{"as promised", join(records(150, false, Pass), records(60, true, Fail)), Pass},
-		{"one false FAIL in 150", join(records(149, false, Pass), records(1, false, Fail), records(60, true, Fail)), Pass},
-		{"two false FAILs in 150", join(records(148, false, Pass), records(2, false, Fail), records(60, true, Fail)), Fail},
-		{"six lost in 60, p = 0.079", join(records(150, false, Pass), records(54, true, Fail), records(6, true, Pass)), Pass},
-		{"seven lost in 60, p = 0.030", join(records(150, false, Pass), records(53, true, Fail), records(7, true, Pass)), Fail},
-		{"the only one lost", records(1, true, Pass), Fail},
-		{"most cannot be told", join(records(50, false, Pass), records(100, false, Inconclusive), records(20, true, Fail)), Inconclusive},
-		{"some cannot be told", join(records(100, false, Pass), records(50, false, Inconclusive), records(20, true, Fail)), Pass},
-		{"none slowed", records(3, false, Pass), Pass},
-	} {
-		if got := Count(c.records).Verdict(); got != c.want {
-			t.Errorf("%s: %s, want %s", c.name, got, c.want)
-		}
+	if f.Partial || f.Xbench != "v0.0.9" || len(f.Command) != 3 || f.Started.Year() != 2026 || f.Finished.IsZero() {
+		t.Errorf("%+v", f)
 	}
-	var b bytes.Buffer
-	r := Count(join(records(3, false, Pass), records(1, false, Inconclusive), records(2, true, Fail)))
-	if err := r.Write(&b, 0.12); err != nil {
-		t.Fatal(err)
+	s := f.SelfTest
+	want := evidence.SelfTest{
+		Threshold: 0.05, Alpha: 0.01, Slowdown: 0.12, BudgetSeconds: 25, Seed: 9, MeanSeconds: 20, Records: "self.jsonl", Wanted: 3, Verdict: "PASS",
+		MostFalse: 0.01, MostLost: 0.05,
+		SameRuns: evidence.Tally{Pass: 2}, SlowedRuns: evidence.Tally{Fail: 1}, SlowedBench: evidence.Tally{Fail: 1}, OtherBench: evidence.Tally{Pass: 4, Inconclusive: 1},
+		Benchmarks: []evidence.Bench{
+			{Name: "X", Same: evidence.Tally{Pass: 2}, Slowed: evidence.Tally{Fail: 1}},
+			{Name: "Y", Same: evidence.Tally{Pass: 2, Inconclusive: 1}},
+		},
+		BlocksPerRun: 47.0 / 3, DroppedShare: 1.0 / 48,
 	}
-	for _, want := range []string{`A against A +3 +0 +1 +0\.0 % false FAIL`, `slowed +0 +2 +0 +100\.0 % found`, `slowed benchmarks +0 +2 +0`, `other benchmarks +9 +0 +1`, `\+12\.0 %; 1s per run`} {
-		if !regexp.MustCompile(want).MatchString(b.String()) {
-			t.Errorf("no %s in\n%s", want, b.String())
-		}
+	got, _ := json.Marshal(s)
+	if wanted, _ := json.Marshal(want); string(got) != string(wanted) {
+		t.Errorf("got\n%s\nwant\n%s", got, wanted)
 	}
-	line := records(1, true, Fail)[0].String()
-	if !strings.Contains(line, "found 1 of 1") || strings.Contains(line, "WRONG") {
-		t.Errorf("a slowed run: %s", line)
-	}
-	if line := records(1, false, Fail)[0].String(); !strings.Contains(line, "FALSE FAIL 1") {
-		t.Errorf("a false FAIL: %s", line)
-	}
-}
-
-// TestSelfTestFile: what is no file of a self-test is refused, and left as it is.
-func TestSelfTestFile(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "x")
-	for content, want := range map[string]string{
-		"hello\n":                "is not a self-test file",
-		`{"key": "1"}` + "\n":    "was recorded with another build",
-		`{"key": "2"}` + "\n}\n": "x:2 is damaged",
-	} {
-		testfile.Write(t, file, content)
-		test := SelfTest{File: file, Header: Header{Key: "2"}}
-		if out, _, err := test.open(); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: %v, %v; want %s", content, out, err, want)
-		}
-		if data, err := os.ReadFile(file); err != nil || string(data) != content {
-			t.Errorf("%q became %q (%v)", content, data, err)
-		}
+	trials.File = selfTestFile(t, "elsewhere")
+	_, err = SelfTest(t.Context(), c, trials, evidence.File{})
+	if exit.Code(err) != exit.Usage || !strings.Contains(err.Error(), "was recorded on elsewhere, but this machine is") {
+		t.Error(err)
 	}
 }

@@ -67,7 +67,7 @@ func TestCatalogueInCheck(t *testing.T) {
 	}
 }
 
-// The package gatecmd tests the benchmarks that the gate selects.
+// Package gate tests the benchmarks that the gate selects.
 func TestCatalogueInListPredictAndGate(t *testing.T) {
 	usable(t, workloads.Gate, "-base", "HEAD")
 	t.Chdir(t.TempDir())

@@ -11,9 +11,7 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/harness/gate"
 	"xidlab/internal/exit"
-	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
@@ -26,7 +24,9 @@ func TestGateKilled(t *testing.T) {
 	args := gateArgs("-bench", "Sum", "-json")
 	saved := func(blocks int) {
 		t.Helper()
-		if s, err := gate.LoadState(".git/xbench-gate/state.json"); s == nil || len(s.Subjects[0].First) != blocks {
+		var s struct{ Benchmarks []struct{ First []struct{} } }
+		err := json.Unmarshal([]byte(testfile.Read(t, ".git/xbench-gate/state.json")), &s)
+		if err != nil || len(s.Benchmarks[0].First) != blocks {
 			t.Fatalf("%+v, %v; want %d blocks", s, err, blocks)
 		}
 	}
@@ -37,7 +37,7 @@ func TestGateKilled(t *testing.T) {
 	contains(t, log, "resuming an interrupted run")
 	saved(2)
 	code, out, _ := command(t, append(args, "-budget", "1s")...)
-	var r gate.Result
+	var r gateResult
 	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Inconclusive {
 		t.Fatalf("exit code %d, %v, %s", code, err, out)
 	}
@@ -65,26 +65,5 @@ func TestGateOtherSources(t *testing.T) {
 	}
 	if code, _, log := command(t, args...); code != exit.Inconclusive || !strings.Contains(log, "resuming an interrupted run") {
 		t.Errorf("after that: exit code %d, %s", code, log)
-	}
-}
-
-// TestGateOneCPU: on one CPU it works, and says what it leaves out.
-func TestGateOneCPU(t *testing.T) {
-	testsize.Compiles(t)
-	if !testsize.Long() { // a small module stands in for this one
-		dir := commandtest.ScratchModule(t)
-		testfile.Write(t, "go.mod", "module xidlab\ngo 1.26\n")
-		testfile.Write(t, "./harness/gate/workloads"+"/w_test.go", `package w
-import "testing"
-func BenchmarkWorkload(b *testing.B) {
-	b.Run("txn/variant=rwmutex", func(b *testing.B) { b.ReportMetric(1000, "ns/op") })
-}`)
-		commandtest.CommitAll(t, dir)
-	}
-	inv := testInvocation(nil, nil)
-	inv.Topology = func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{}}} }
-	code, out, log := inv.capture(t.Context(), gateArgs("-pkg=", "-workload", "txn", "-variant", "rwmutex", "-budget", "1s")...)
-	if code != exit.Inconclusive || strings.Count(out+log, "only one CPU is available") != 1 {
-		t.Errorf("exit code %d\n%s%s", code, out, log)
 	}
 }

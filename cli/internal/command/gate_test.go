@@ -15,7 +15,6 @@ import (
 
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/gatecmd"
-	"xidlab/harness/gate"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
@@ -37,6 +36,17 @@ var scratchFlags = strings.Fields("-pkg ./... -disturbed -pinned=false -slice 1m
 
 func gateArgs(more ...string) []string {
 	return slices.Concat([]string{"gate", "-base", "HEAD"}, scratchFlags, more)
+}
+
+// gateResult has the keys of the gate's JSON that these tests read.
+type gateResult struct {
+	Verdict     string
+	Seed, Dirty int
+	Resumed     bool
+	Benchmarks  []struct {
+		Bench, Verdict, Reason string
+		First                  struct{ N int }
+	}
 }
 
 // TestGate judges a module that is not ours, with a slowdown in one of its two
@@ -82,11 +92,11 @@ func TestGatePasses(t *testing.T) {
 	testsize.Compiles(t)
 	commandtest.ScratchModule(t)
 	code, out, log := command(t, gateArgs("-json", "-seed", "7")...)
-	var r gate.Result
+	var r gateResult
 	if err := json.Unmarshal([]byte(out), &r); code != exit.OK || err != nil {
 		t.Fatalf("exit code %d, %v: %s", code, err, log)
 	}
-	if r.Verdict != gate.Pass || len(r.Benchmarks) != 2 || r.Seed != 7 || r.Dirty != 0 || strings.Count(log, "note:") != 1 || !strings.Contains(log, "note: the working tree equals the base") {
+	if r.Verdict != "PASS" || len(r.Benchmarks) != 2 || r.Seed != 7 || r.Dirty != 0 || strings.Count(log, "note:") != 1 || !strings.Contains(log, "note: the working tree equals the base") {
 		t.Errorf("%+v; log %s", r, log)
 	}
 }
@@ -97,8 +107,8 @@ func TestGateErrorRow(t *testing.T) {
 	commandtest.ScratchModule(t)
 	replaceIn(t, "work_test.go", "sink = Reverse(text)", `panic("no route")`)
 	code, out, log := command(t, gateArgs("-json", "-junit", "gate.xml", "-summary", "gate.md")...)
-	var r gate.Result
-	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Usage || r.Verdict != gate.Error || r.Benchmarks[0].Verdict != gate.Pass {
+	var r gateResult
+	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Usage || r.Verdict != "ERROR" || r.Benchmarks[0].Verdict != "PASS" {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, log)
 	}
 	contains(t, log, "\n| panic: no route\n")
@@ -147,6 +157,10 @@ func TestGateRefusals(t *testing.T) {
 		{elsewhere, "-base HEAD -pkg . -skip (", exit.Usage, `-skip: error parsing regexp`},
 		{here, "-base HEAD -pinned=both", exit.Usage, `want true or false`},
 		{here, "-base HEAD -o x", exit.Usage, `-o requires -self-test`},
+		{here, "-base HEAD -better=q", exit.Usage, `want UNIT=lower`},
+		{here, "-base HEAD -test-flags=-count=2", exit.Usage, `the gate controls -count`},
+		{here, "-base HEAD -test-flags=short", exit.Usage, `start with a dash`},
+		{here, "-base HEAD -long=-1s", exit.Usage, `want a duration`},
 		{here, "-base HEAD -tread 1", exit.Usage, `unknown flag "tread"`},
 		{here, "-self-test -runs 0 -slowed 0", exit.Usage, `nothing to run`},
 		{here, "-self-test -slowdown 0", exit.Usage, `a percentage above 0`},
@@ -164,6 +178,23 @@ func TestGateRefusals(t *testing.T) {
 	t.Chdir(elsewhere)
 	t.Setenv("PATH", t.TempDir())
 	refuses(t, exit.Environment, "git is needed", "gate", "-base", "HEAD", "-pkg", ".")
+}
+
+// The reports are withdrawn whether the parser, the command or the job refuses.
+func TestGateLeavesNoStaleReports(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, flag := range []string{"-unknown", "-layouts=0", "-base=nowhere"} {
+		testfile.Write(t, "gate.xml", `<testsuite name="xbench gate"`)
+		testfile.Write(t, "gate.md", "Other text\n### PASS: against main\n\nSeed 1, 2s.\n")
+		code, _, _ := command(t, "gate", flag, "-pkg", ".", "-junit", "gate.xml", "--summary=gate.md")
+		_, err := os.Stat("gate.xml")
+		if text := testfile.Read(t, "gate.md"); code != exit.Usage || err == nil || !strings.HasPrefix(text, "Other text\n### ERROR") {
+			t.Errorf("%s: exit code %d, JUnit %v, summary\n%s", flag, code, err, text)
+		}
+	}
+	t.Setenv("GITHUB_STEP_SUMMARY", "step.md")
+	command(t, "gate", "-unknown")
+	contains(t, testfile.Read(t, "step.md"), "### ERROR")
 }
 
 // TestGateSelfTest runs the gate on two copies of the scratch module, and resumes it.

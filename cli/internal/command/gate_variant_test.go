@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/harness/gate"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
@@ -57,7 +56,7 @@ func TestGateNamesTheVariant(t *testing.T) {
 	commandtest.CommitAll(t, dir)
 
 	code, out, log := onHost(t, "gate", "-base", "HEAD~1", "-quick", "-budget", "5m", "-json", "-annotate=false", "-summary=")
-	var r gate.Result
+	var r gateResult
 	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Failed {
 		t.Fatalf("exit code %d, %v\n%s", code, err, log)
 	}
@@ -68,7 +67,7 @@ func TestGateNamesTheVariant(t *testing.T) {
 		if slowed {
 			named++
 		}
-		if slowed != (b.Verdict == gate.Fail) {
+		if slowed != (b.Verdict == "FAIL") {
 			t.Errorf("%v (%s)", b, b.Reason)
 		}
 	}

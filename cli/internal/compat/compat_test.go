@@ -4,12 +4,8 @@ package compat
 //ci:skip-package race
 
 import (
-	"archive/zip"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -17,7 +13,6 @@ import (
 	"xidlab/cli/internal/command"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/predict"
-	"xidlab/harness/gate"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
 	"xidlab/internal/evidence"
@@ -25,14 +20,7 @@ import (
 	"xidlab/internal/test/testfile"
 )
 
-// unpack makes the files of a release the content of the working directory.
-func unpack(t *testing.T, release string) {
-	archive := load(t, "testdata/"+release+".zip", zip.OpenReader)
-	t.Chdir(t.TempDir())
-	if err := errors.Join(os.CopyFS(".", archive), archive.Close()); err != nil {
-		t.Fatal(err)
-	}
-}
+func unpack(t *testing.T, release string) { testfile.Unpack(t, "testdata/"+release+".zip") }
 
 func load[T any](t *testing.T, name string, read func(string) (*T, error)) *T {
 	t.Helper()
@@ -43,41 +31,15 @@ func load[T any](t *testing.T, name string, read func(string) (*T, error)) *T {
 	return v
 }
 
-// leaves adds the scalars of a JSON value to found, by their paths.
-func leaves(found map[string]string, path string, value []byte) map[string]string {
-	var object map[string]json.RawMessage
-	var array []json.RawMessage
-	if json.Unmarshal(value, &object) != nil && json.Unmarshal(value, &array) != nil {
-		found[path] = string(value)
-	}
-	for key, v := range object {
-		leaves(found, path+"."+key, v)
-	}
-	for i, v := range array {
-		leaves(found, fmt.Sprintf("%s[%d]", path, i), v)
-	}
-	return found
-}
-
 // retired has the keys that only selected a release's rules for ranking and resuming. They describe no measurement.
 var retired = []string{
 	".ranks_by_store", ".facts.one_rule", ".facts.store_first", ".facts.reduces", ".facts.work_curve", ".facts.thinned",
 	".facts.own_threads",
 }
 
-// holds requires that v has every value of the stored JSON. It may have newer fields.
 func holds[T any](t *testing.T, v T, stored string) {
 	t.Helper()
-	again, err := json.Marshal(v)
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := leaves(map[string]string{}, "", again)
-	for path, want := range leaves(map[string]string{}, "", []byte(stored)) {
-		if got[path] != want && !slices.Contains(retired, path) {
-			t.Errorf("%T: %s is %q, the file has %q", v, path, got[path], want)
-		}
-	}
+	testfile.Holds(t, v, stored, retired...)
 }
 
 // writes requires that write reproduces the named file.
@@ -215,33 +177,6 @@ func TestFailedRecording(t *testing.T) {
 		t.Errorf("exit code %d, want %d\n%s", code, exit.Failed, &out)
 	}
 	commandtest.Contains(t, out.String(), "Horizon is 1")
-}
-
-func TestGate(t *testing.T) {
-	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a")
-}
-
-func opensGateFiles(t *testing.T) {
-	holds(t, load(t, "gate-state.json", gate.LoadState), testfile.Read(t, "gate-state.json"))
-
-	var r gate.Result
-	stored := testfile.Read(t, "gate-result.json")
-	if err := json.Unmarshal([]byte(stored), &r); err != nil || r.Schema != gate.ResultSchema || r.Verdict != gate.Fail {
-		t.Errorf("result %+v, %v", r, err)
-	}
-	holds(t, r, stored)
-}
-
-func TestSelfTest(t *testing.T) { eachRelease(t, opensSelfTest, "8fed4c3", "90c6cc2") }
-
-func opensSelfTest(t *testing.T) {
-	header, records, err := gate.ReadSelfTest("gate-selftest.jsonl")
-	if err != nil {
-		t.Fatal(err)
-	}
-	lines := strings.Split(strings.TrimSpace(testfile.Read(t, "gate-selftest.jsonl")), "\n")
-	holds(t, header, lines[0])
-	holds(t, records, "["+strings.Join(lines[1:], ",")+"]")
 }
 
 func TestPredictor(t *testing.T) { eachRelease(t, opensPredictorFiles, "c417ce7", "90c6cc2") }

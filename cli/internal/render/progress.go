@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"xidlab/harness"
-	"xidlab/harness/gate"
 	"xidlab/internal/format"
 )
 
@@ -118,21 +117,17 @@ const plainEvery = 10 * time.Second
 
 // Gate shows the state of one of the gate's benchmarks. A benchmark that has a verdict gets a line
 // of its own.
-func (p *Progress) Gate(at gate.Progress) {
-	line := fmt.Sprintf("%d of %d decided, %v left  %v", at.Decided, at.Total, at.Left.Round(time.Second), at.Report)
-	if at.Report.Verdict != gate.Undecided {
+func (p *Progress) Gate(line string, decided bool) {
+	switch {
+	case decided:
 		p.Clear()
-		fmt.Fprintf(p.w, "%3d of %d  %v\n", at.Decided, at.Total, at.Report)
-		return
+		fmt.Fprintln(p.w, line)
+	case p.columns > 0:
+		p.Say(line)
+	case time.Since(cmp.Or(p.shown, p.began)) >= plainEvery:
+		p.shown = time.Now()
+		fmt.Fprintln(p.w, line)
 	}
-	if p.columns == 0 {
-		if time.Since(cmp.Or(p.shown, p.began)) >= plainEvery {
-			p.shown = time.Now()
-			fmt.Fprintln(p.w, line)
-		}
-		return
-	}
-	p.Say(line)
 }
 
 // Import shows a stage of xbench import. If total is 0, done counts bytes. An import that waits for

@@ -35,7 +35,7 @@ type System struct {
 	Check    func(context.Context, check.Config) (*check.Report, error)
 	Endure   func(context.Context, endure.Config) (measured.Endurance, error)
 	Survey   func(context.Context, survey.Config) (*survey.Report, error)
-	Gate     func(context.Context, *gate.Config, *gate.State) error
+	Gate     func(context.Context, gate.Config) (*gate.Report, error)
 
 	WatchLoad     func() (busy func() bool)
 	HardwareClock func() error // why it is unavailable

@@ -15,7 +15,7 @@ import (
 func ScratchModule(t *testing.T) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS(filepath.Join(build.SourceDir(), "harness/gate/testdata/scratch"))); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(build.SourceDir(), "harness/gate/internal/experiment/testdata/scratch"))); err != nil {
 		t.Fatal(err)
 	}
 	GitIn(t, dir, "init", "-q", "-b", "main")

@@ -93,16 +93,15 @@ func System(midway func(context.Context)) base.System {
 			return host.Survey(ctx, cfg)
 		},
 		// A slice takes a minute, and so the state is saved before every block.
-		Gate: func(ctx context.Context, cfg *gate.Config, s *gate.State) error {
-			slice, done := cfg.Slice, int64(0)
-			cfg.Now = func() time.Time { return time.Unix(60*done, 0) }
-			cfg.Slice = func(ctx context.Context, b *gate.Subject, side gate.Side, layout uint64) (gate.Slice, error) {
+		Gate: func(ctx context.Context, cfg gate.Config) (*gate.Report, error) {
+			done := 0
+			cfg.Pace = func() time.Duration {
 				if done++; done == 5 { // in the second block
 					midway(ctx)
 				}
-				return slice(ctx, b, side, layout)
+				return time.Minute
 			}
-			return host.Gate(ctx, cfg, s)
+			return host.Gate(ctx, cfg)
 		},
 	}
 }

@@ -5,34 +5,36 @@ import (
 	"slices"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/limits"
-	"xidlab/harness/gate"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/pin"
 )
 
-// fastestLast orders the CPUs for the gate, which pins a benchmark to the last ones.
-func fastestLast(top pin.Topology) []int {
-	groups := base.ByCoreType(top, top.Order())
-	slices.Reverse(groups)
-	return slices.Concat(groups...)
-}
-
-// machineNotes says where the quota or a hybrid processor affects the benchmarks.
-func machineNotes(o *gate.Options, top pin.Topology, l limits.Limits) (notes []string) {
-	most := o.ContentionCPUs
-	for _, t := range o.Targets {
-		most = max(most, t.CPUs)
+// pin returns the CPUs for benchmarks of up to most threads, with the fastest last. Its notes say where the quota or a
+// hybrid processor affects them.
+func (f *gateFlags) pin(inv *base.Invocation, top pin.Topology, most int) (cpus []int, notes []string, err error) {
+	groups, l := base.ByCoreType(top, top.Order()), inv.Limits()
+	if f.pinned != flagset.PinnedFalse {
+		if err := inv.TryPins(top.Order()); err == nil {
+			for _, group := range slices.Backward(groups) {
+				cpus = append(cpus, group...)
+			}
+		} else if f.pinned == flagset.PinnedTrue {
+			return nil, nil, exit.EnvironmentError(fmt.Errorf("%w; leave out -pinned to run unpinned", err))
+		} else {
+			notes = append(notes, fmt.Sprintf("%v: processes are not pinned to CPUs, so a verdict needs more samples", err))
+		}
 	}
 	if l.Throttles(most) {
 		notes = append(notes, fmt.Sprintf("the cgroup has %s, so benchmarks on %s are throttled: raise the quota",
 			l.Quota(), format.Plural(most, "CPU")))
 	}
-	switch groups := base.ByCoreType(top, top.Order()); {
-	case len(o.CPUs) == 0 && (len(groups) > 1 || l.FastCPUs > 0):
+	switch {
+	case len(cpus) == 0 && (len(groups) > 1 || l.FastCPUs > 0):
 		notes = append(notes, "unpinned benchmarks may mix fast and slow cores")
 	case most > len(groups[0]):
 		notes = append(notes, "benchmarks on over "+format.Plural(len(groups[0]), "CPU")+" mix fast and slow cores")
 	}
-	return notes
+	return cpus, notes, nil
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // An Error reports that this machine lacks something that the gate needs, or does not permit an
-// action. Package gate reports it as its EnvironmentError.
+// action.
 type Error struct{ Err error }
 
 func (e *Error) Error() string { return e.Err.Error() }

@@ -1,0 +1,9 @@
+package experiment
+
+import (
+	"testing"
+
+	"xidlab/internal/test/testsize"
+)
+
+func TestMain(m *testing.M) { testsize.Main(m) }

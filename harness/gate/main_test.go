@@ -1,9 +1,0 @@
-package gate
-
-import (
-	"testing"
-
-	"xidlab/internal/test/testsize"
-)
-
-func TestMain(m *testing.M) { testsize.Main(m) }

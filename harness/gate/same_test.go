@@ -1,0 +1,35 @@
+package gate
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"xidlab/internal/test/testfile"
+)
+
+// The base must keep its own managers, or the gate would compare them with themselves.
+func TestSameFolders(t *testing.T) {
+	root := t.TempDir()
+	for file, imports := range map[string][]string{
+		gatePackage + "/x.go":      {"core", "harness/mvcc", "internal/lag"},
+		gatePackage + "/x_test.go": {"variants"},
+		"harness/mvcc/x.go":        {"internal/sync"},
+		"variants/x.go":            {"variants/epoch", "internal/parameter"},
+		"variants/epoch/x.go":      {"core", "internal/ledger"},
+		"variants/epoch/x_test.go": {"internal/lag"},
+		"internal/ledger/x.go":     {"internal/sync"},
+		"core/x.go":                nil, "internal/sync/x.go": nil, "internal/lag/x.go": nil, "internal/parameter/x.go": nil,
+	} {
+		source := "package x\n"
+		for _, path := range imports {
+			source += fmt.Sprintf("import _ %q\n", "xidlab/"+path)
+		}
+		testfile.Write(t, filepath.Join(root, file), source)
+	}
+	got, err := sameFolders(root)
+	if want := []string{"harness", "internal/lag", "internal/parameter"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}
