@@ -35,7 +35,7 @@ harness/result   : internal
 harness/verdict  : internal harness/internal harness/result
 harness/report   : variants internal harness/internal harness/result harness/verdict
 harness/measure  : core variants internal harness/internal harness/trace harness/check harness/result harness/verdict
-harness/predict  : core variants internal harness/internal harness/trace harness/result
+harness/predict  : core variants internal harness/internal harness/trace harness/result harness/measure/workloads
 harness/gate     : core variants internal harness/internal harness/trace harness/measure/workloads
 example          : core variants
 cli              : core variants internal sim harness
