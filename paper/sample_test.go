@@ -94,7 +94,7 @@ func sampleResults(t testing.TB, dir string) {
 			{Thread: 1, Call: 1, Kind: evidence.MoveReturn}, {Thread: 0, Call: 0, Kind: evidence.MoveReturn}},
 	}
 	var profile evidence.Profile
-	if err := json.Unmarshal([]byte(testfile.Read(t, "../cli/internal/predict/profiles/lab.json")), &profile); err != nil {
+	if err := json.Unmarshal([]byte(testfile.Read(t, "../harness/predict/profile/lab.json")), &profile); err != nil {
 		t.Fatal(err)
 	}
 	profile.Validated.Cores = 64

@@ -12,7 +12,7 @@ import (
 
 	"xidlab/cli/internal/command"
 	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/predict"
+	"xidlab/harness/predict/profile"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
 	"xidlab/internal/evidence"
@@ -185,12 +185,12 @@ func opensPredictorFiles(t *testing.T) {
 	for _, name := range []string{"evidence-prediction.json", "evidence-validation.json"} {
 		opensEvidence(t, name)
 	}
-	profile, err := predict.LoadProfile("profile.json")
+	p, err := profile.Load("profile.json")
 	if err != nil {
 		t.Fatal(err)
 	}
-	profile.Basis = strings.TrimPrefix(profile.Basis, `Read from the file "profile.json", which says: `)
-	holds(t, profile, testfile.Read(t, "profile.json"))
+	p.Basis = strings.TrimPrefix(p.Basis, `Read from the file "profile.json", which says: `)
+	holds(t, p, testfile.Read(t, "profile.json"))
 }
 
 // The release predicted epoch-tsc on graviton2 without a label.

@@ -75,7 +75,7 @@ func Where() string {
 	return "position unknown"
 }
 
-var ownFrame = regexp.MustCompile(`^(runtime|iter|slices|maps|internal/runtime/\w+|xidlab/sim/[\w/]+|xidlab/internal/machine[\w/]*)\.`)
+var ownFrame = regexp.MustCompile(`^(runtime|iter|slices|maps|internal/runtime/\w+|xidlab/sim/[\w/]+|xidlab/harness/predict/child|xidlab/internal/machine[\w/]*)\.`)
 
 // running returns the running core with its pending work charged, or nil.
 func running() *machine.Core {

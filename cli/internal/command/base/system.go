@@ -8,11 +8,11 @@ import (
 	"xidlab/cli/internal/cpuload"
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
-	"xidlab/cli/internal/predict"
 	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/check/survey"
 	"xidlab/harness/gate"
+	"xidlab/harness/predict"
 	"xidlab/harness/result"
 	"xidlab/internal/affinity"
 	"xidlab/internal/evidence"
@@ -39,15 +39,15 @@ type System struct {
 
 	WatchLoad     func() (busy func() bool)
 	HardwareClock func() error // why it is unavailable
-	Simulator     func(context.Context, *Invocation, *SimulatorFlags) (*Simulator, error)
-	Published     func(ctx context.Context, seed uint64) ([]evidence.Trial, error)
+	Simulator     func(context.Context, *Invocation, *SimulatorFlags) (*predict.Simulator, error)
+	Published     func(ctx context.Context, seed uint64) ([]evidence.Trial, error) // nil fits the real ones
 }
 
 func RealSystem() System {
 	return System{
 		Topology: pin.ReadTopology, TryPins: tryPins, Clock: pin.NewClock, Now: time.Now, Sleep: time.Sleep,
 		Measure: harness.Measure, Check: check.Run, Survey: survey.Run, Gate: gate.Run, HardwareClock: checkHardwareClock,
-		Simulator: BuildSimulator, Published: predict.Published, Endure: endure.Run, WatchLoad: cpuload.Watch,
+		Simulator: BuildSimulator, Endure: endure.Run, WatchLoad: cpuload.Watch,
 		Limits: limits.Read, Confine: limits.Confine,
 	}
 }

@@ -10,12 +10,13 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/limits"
-	"xidlab/cli/internal/predict"
 	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/check/survey"
 	"xidlab/harness/gate"
 	"xidlab/harness/measure/workloads"
+	"xidlab/harness/predict"
+	"xidlab/harness/predict/profile"
 	"xidlab/harness/result"
 	"xidlab/internal/evidence"
 	"xidlab/internal/machine"
@@ -109,7 +110,7 @@ func System(midway func(context.Context)) base.System {
 // formulaSimulator builds nothing. rwmutex is limited by its lock, sharded loses a commit on the
 // workload rollback, no unit of the trace ends, readview has a busy lock above two cores,
 // and the others scale from half the speed of rwmutex.
-func formulaSimulator(midway func(context.Context)) func(context.Context, *base.Invocation, *base.SimulatorFlags) (*base.Simulator, error) {
+func formulaSimulator(midway func(context.Context)) func(context.Context, *base.Invocation, *base.SimulatorFlags) (*predict.Simulator, error) {
 	run := func(ctx context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
 		midway(ctx)
 		for _, j := range jobs {
@@ -130,13 +131,13 @@ func formulaSimulator(midway func(context.Context)) func(context.Context, *base.
 		}
 		return outcomes, ctx.Err()
 	}
-	return func(_ context.Context, _ *base.Invocation, f *base.SimulatorFlags) (*base.Simulator, error) {
-		return &base.Simulator{Run: run, Variants: flagset.Split(f.Variant), Close: func() {}}, nil
+	return func(_ context.Context, inv *base.Invocation, f *base.SimulatorFlags) (*predict.Simulator, error) {
+		return &predict.Simulator{Run: run, Known: base.DesignsOf(inv.Variants), Variants: flagset.Split(f.Variant), Close: func() {}}, nil
 	}
 }
 
 // publishedTrials meets the targets with seed 1 only.
 func publishedTrials(_ context.Context, seed uint64) ([]evidence.Trial, error) {
-	p, err := predict.LoadProfile(evidence.TargetChip)
+	p, err := profile.Load(evidence.TargetChip)
 	return []evidence.Trial{{Machine: p, Cases: []evidence.Case{{Workload: "w", Threads: 8, Measured: 1e6, Predicted: 1.1e6 * float64(seed)}}}}, err
 }

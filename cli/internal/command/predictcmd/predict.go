@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"math/bits"
 	"runtime"
 	"slices"
 	"strconv"
@@ -16,17 +15,15 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
-	"xidlab/harness/measure/workloads"
+	"xidlab/harness/predict"
+	"xidlab/harness/predict/profile"
 	"xidlab/harness/report/plot"
 	"xidlab/harness/result"
-	"xidlab/harness/workload"
 	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
-	"xidlab/internal/machine/job"
 )
 
 // predictFlags are the flags of xbench predict, as typed.
@@ -34,21 +31,17 @@ type predictFlags struct {
 	set *flag.FlagSet
 	base.SimulatorFlags
 
-	workload, trace, machine, cores string
-	quick, json, validate, plots    bool
-	seed                            uint64
-	seeds                           int
-	length                          float64
-	save, fit                       string
+	predict.Config
+
+	workload, machine, cores, save, fit string
+	quick, json, validate, plots        bool
 }
 
 const (
-	predictedWorkloads = "txn-snapshot/active=0,txn-snapshot/active=256,read-mostly," + predictedSessions
-	predictedSessions  = workloads.Guarded
-	predictSeeds       = 3
-	maxSeeds           = 100
-	minLength          = 0.01
-	maxLength          = 100
+	predictSeeds = 3
+	maxSeeds     = 100
+	minLength    = 0.01
+	maxLength    = 100
 	// predictProcesses keeps the default sweep within a gigabyte.
 	predictProcesses = 2
 )
@@ -58,15 +51,15 @@ func Command(inv *base.Invocation) *flagset.Command {
 	f := &predictFlags{set: fs}
 	f.With.Define(fs)
 	flagset.List(fs, &f.Variant, "variant", "only these variants, `NAME,...` (see xbench list)")
-	flagset.List(fs, &f.workload, "workload", "the workloads, `NAME,...` (see xbench list; default:\n\t"+predictedWorkloads+")")
-	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` instead of the default workloads")
-	fs.StringVar(&f.machine, "machine", predict.DefaultProfile, "the machine: "+strings.Join(predict.Profiles(), ", ")+
+	flagset.List(fs, &f.workload, "workload", "the workloads, `NAME,...` (see xbench list; default:\n\t"+predict.DefaultWorkloads+")")
+	fs.StringVar(&f.Trace, "trace", "", "replay the trace in `FILE` instead of the default workloads")
+	fs.StringVar(&f.machine, "machine", profile.Default, "the machine: "+strings.Join(profile.Names(), ", ")+
 		", or a profile `FILE`;\n\twithout this flag, a workload with work runs on all of them")
 	flagset.List(fs, &f.cores, "cores", "core counts, `N,...` (default: powers of two, as far as the model is validated)")
 	fs.BoolVar(&f.quick, "quick", false, "a first look: -seeds 1 -length 0.5")
-	fs.Uint64Var(&f.seed, "seed", 1, "the first random seed; the same flags always give the same predictions")
-	fs.IntVar(&f.seeds, "seeds", predictSeeds, "simulate each point `N` times")
-	fs.Float64Var(&f.length, "length", 1, "multiply the length of a simulation, and its memory, by `X`")
+	fs.Uint64Var(&f.Seed, "seed", 1, "the first random seed; the same flags always give the same predictions")
+	fs.IntVar(&f.Seeds, "seeds", predictSeeds, "simulate each point `N` times")
+	fs.Float64Var(&f.Length, "length", 1, "multiply the length of a simulation, and its memory, by `X`")
 	fs.IntVar(&f.Processes, "processes", min(inv.Limits().Threads(runtime.NumCPU()), predictProcesses),
 		"simulate in `N` processes")
 	fs.BoolVar(&f.validate, "validate", false, "print the model's error on published measurements, and on a result file\n\tif one is named")
@@ -110,14 +103,17 @@ EXIT CODES
 			if err != nil {
 				return err
 			}
-			settings, err := f.settings(files)
-			if err != nil {
+			if err := f.complete(files); err != nil {
 				return exit.UsageError(err)
 			}
+			f.Simulator = func(work bool) (*predict.Simulator, error) {
+				f.Work = work
+				return inv.Simulator(ctx, inv, &f.SimulatorFlags)
+			}
 			if f.validate {
-				err = validate(ctx, inv, f, settings, files)
+				err = validate(ctx, inv, f, append(files, "")[0])
 			} else {
-				err = sweep(ctx, inv, f, settings)
+				err = sweep(ctx, inv, f)
 			}
 			if err != nil && ctx.Err() != nil {
 				return exit.WithCode(exit.Interrupted, errors.New("interrupted: nothing was saved, and the same command gives the same result"))
@@ -127,123 +123,62 @@ EXIT CODES
 	}
 }
 
-// settings checks the flags that need no build.
-func (f *predictFlags) settings(files []string) (s predict.Settings, err error) {
-	s = predict.Settings{Seed: f.seed, Seeds: f.seeds, Length: f.length}
+// complete checks the flags that need no build, and sets the fields of the config that are not flags themselves.
+func (f *predictFlags) complete(files []string) (err error) {
 	if f.quick && !flagset.IsSet(f.set, "seeds") {
-		s.Seeds = 1
+		f.Seeds = 1
 	}
 	if f.quick && !flagset.IsSet(f.set, "length") {
-		s.Length = 0.5
+		f.Length = 0.5
 	}
 	ofFile := flagset.FirstChanged(f.set, "fit", "with", "variant", "workload", "trace", "machine", "seeds", "length", "quick")
 	switch {
 	case len(files) > 0 && !f.validate:
-		return s, fmt.Errorf("unexpected %q: a result file needs -validate, and a machine profile is given with -machine", files[0])
+		return fmt.Errorf("unexpected %q: a result file needs -validate, and a machine profile is given with -machine", files[0])
 	case len(files) > 1:
-		return s, errors.New("-validate reads one result file: run the command once for each file")
+		return errors.New("-validate reads one result file: run the command once for each file")
 	case f.fit != "" && !f.validate, f.validate && len(files) == 0 && ofFile != "":
-		return s, fmt.Errorf("-%s needs a result file: use -validate RUN.json, with a file from xbench run", ofFile)
+		return fmt.Errorf("-%s needs a result file: use -validate RUN.json, with a file from xbench run", ofFile)
 	case f.validate && f.cores != "":
-		return s, errors.New("-validate uses the thread counts that were measured: leave out -cores")
-	case s.Seeds < 1 || s.Seeds > maxSeeds:
-		return s, fmt.Errorf("-seeds %d: give a number from 1 to %d", s.Seeds, maxSeeds)
-	case !(s.Length >= minLength && s.Length <= maxLength):
-		return s, fmt.Errorf("-length %v: give a factor from %v to %v", s.Length, minLength, maxLength)
+		return errors.New("-validate uses the thread counts that were measured: leave out -cores")
+	case f.Seeds < 1 || f.Seeds > maxSeeds:
+		return fmt.Errorf("-seeds %d: give a number from 1 to %d", f.Seeds, maxSeeds)
+	case !(f.Length >= minLength && f.Length <= maxLength):
+		return fmt.Errorf("-length %v: give a factor from %v to %v", f.Length, minLength, maxLength)
 	case f.Processes < 1:
-		return s, fmt.Errorf("-processes %d: give a positive number", f.Processes)
+		return fmt.Errorf("-processes %d: give a positive number", f.Processes)
 	}
-	s.Machine, err = predict.LoadProfile(f.machine)
-	return s, err
-}
-
-// chosenCores returns the numbers of -cores, ascending.
-func (f *predictFlags) chosenCores(p *evidence.Profile) ([]int, error) {
+	f.Workloads, f.AllMachines = flagset.Split(f.workload), !flagset.IsSet(f.set, "machine")
+	if f.Machine, err = profile.Load(f.machine); err != nil {
+		return err
+	}
 	for _, s := range flagset.Split(f.cores) {
-		if n, err := strconv.Atoi(s); err != nil || n < 1 || n > p.Cores() {
-			return nil, fmt.Errorf("-cores %s: the machine %s has %s; give numbers from 1 to that core count, or another -machine", f.cores, p.Name, format.Plural(p.Cores(), "core"))
+		n, err := strconv.Atoi(s)
+		if p := &f.Machine; err != nil || n < 1 || n > p.Cores() {
+			return fmt.Errorf("-cores %s: the machine %s has %s; give numbers from 1 to that core count, or another -machine", f.cores, p.Name, format.Plural(p.Cores(), "core"))
 		}
+		f.Cores = append(f.Cores, n)
 	}
-	return base.ChosenThreads(f.cores, predict.Validity(*p).Cores)
+	slices.Sort(f.Cores)
+	f.Cores = slices.Compact(f.Cores)
+	return nil
 }
 
-// chosenWorkloads returns the workloads of a list of names and of -trace.
-func (f *predictFlags) chosenWorkloads(list string) (chosen []predict.Workload, err error) {
-	loads, err := workloads.Loads(workloads.Predict, flagset.Split(list), f.trace, workloads.PaceMax)
-	for _, l := range loads {
-		w := predict.Workload{Name: l.Name(), Unit: "transaction", Trace: f.trace}
-		if mix, ok := l.(*workload.Mix); ok {
-			w.Unit, w.Trace, w.Work = mix.Unit(), "", mix.Work()
-		} else if w.Name == workloads.BuiltinTrace {
-			w.Trace = job.BuiltInTrace
+func sweep(ctx context.Context, inv *base.Invocation, f *predictFlags) error {
+	var file *evidence.File
+	simulator := f.Simulator
+	f.Simulator = func(work bool) (_ *predict.Simulator, err error) { // an unusable workload leaves no folder behind
+		if file, err = newPrediction(inv, f, evidence.KindPrediction); err != nil {
+			return nil, err
 		}
-		chosen = append(chosen, w)
+		return simulator(work)
 	}
-	return chosen, err
-}
-
-func sweep(ctx context.Context, inv *base.Invocation, f *predictFlags, s predict.Settings) error {
-	cores, err := f.chosenCores(&s.Machine)
-	if err != nil {
-		return exit.UsageError(err)
-	}
-	list := f.workload
-	if list == "" && f.trace == "" {
-		list = predictedWorkloads
-	}
-	workloads, err := f.chosenWorkloads(list)
-	if err != nil {
-		return exit.UsageError(err)
-	}
-	withWork := slices.DeleteFunc(slices.Clone(workloads), func(w predict.Workload) bool { return w.Work == 0 })
-	f.Work = len(withWork) > 0
-	for f.Work && cores[0] > 1 { // a design may stop scaling before the first of -cores
-		cores = slices.Insert(cores, 0, 1<<(bits.Len(uint(cores[0]-1))-1))
-	}
-	file, err := newPrediction(inv, f, evidence.KindPrediction)
-	if err != nil {
+	p, err := predict.Run(ctx, f.Config)
+	if p == nil {
 		return err
-	}
-	sim, err := inv.Simulator(ctx, inv, &f.SimulatorFlags)
-	if err != nil {
-		return err
-	}
-	defer sim.Close()
-	p, err := predict.Sweep(ctx, sim.Run, s, sim.Variants, workloads, cores)
-	if err == nil && f.Work && !flagset.IsSet(f.set, "machine") {
-		err = addProfiles(ctx, p, sim, s, withWork, cores)
-	}
-	if errors.Is(err, predict.ErrTooShort) {
-		return exit.UsageError(err)
-	}
-	if err != nil {
-		return exit.EnvironmentError(err)
-	}
-	if len(p.Curves)+len(p.Failures)+len(p.Withheld) == 0 {
-		return exit.UsageError(fmt.Errorf("%s lacks %s, so every workload was skipped: choose others with -workload", p.Skipped[0].Variant, p.Skipped[0].Lacks))
 	}
 	file.Prediction, file.Designs = p, base.DesignsOf(inv.Known())
-	err = presentPrediction(inv, f, file, func(w io.Writer) { render.Prediction(w, file) })
-	if len(p.Failures) > 0 {
-		first := p.Failures[0]
-		return exit.Join(exit.WithCode(exit.Failed, fmt.Errorf("%s %w, on %s: %s; xbench check and explore find the cause", first.Variant, predict.ErrFailed, first.Workload, format.Line(first.Error))), err)
-	}
-	return err
-}
-
-// addProfiles predicts the workloads on each other built-in machine, as far as its model is validated.
-func addProfiles(ctx context.Context, p *evidence.Prediction, sim *base.Simulator, s predict.Settings,
-	workloads []predict.Workload, cores []int) (err error) {
-	for _, name := range predict.Profiles() {
-		if s.Machine, err = predict.LoadProfile(name); err == nil && name != p.Machine.Name {
-			valid, _ := slices.BinarySearch(cores, predict.Validity(s.Machine).Cores+1)
-			err = predict.AddMachine(ctx, p, sim.Run, s, sim.Variants, workloads, cores[:valid])
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return exit.Join(err, presentPrediction(inv, f, file, func(w io.Writer) { render.Prediction(w, file) }))
 }
 
 // newPrediction begins a file of that kind, and makes sure that it can be saved.

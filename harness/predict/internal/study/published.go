@@ -1,4 +1,4 @@
-package predict
+package study
 
 import (
 	"cmp"
@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"xidlab/harness/predict/profile"
 	"xidlab/internal/evidence"
 )
 
@@ -94,7 +95,7 @@ type chip []*series
 // fit returns a profile for the fitted rows. Those in which no thread sleeps determine the
 // latencies, and the others the costs of waiting.
 func (c chip) fit(ctx context.Context, seed uint64) (p evidence.Profile, err error) {
-	if p, err = LoadProfile(DefaultProfile); err != nil { // for the costs that no kernel uses
+	if p, err = profile.Load(profile.Default); err != nil { // for the costs that no kernel uses
 		return p, err
 	}
 	p.Name, p.Basis = c[0].chip, fmt.Sprintf("Fitted to published measurements of up to %d threads.", fitUpTo)

@@ -1,53 +1,77 @@
 //go:build !sim && !race
 
-package predictcmd
+package predict
 
 //ci:skip-package race
 
 import (
+	"context"
 	"encoding/json"
 	"reflect"
-	"slices"
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/predict"
 	"xidlab/harness/measure/workloads"
+	"xidlab/harness/predict/internal/study"
+	"xidlab/harness/predict/profile"
+	"xidlab/internal/build"
 	"xidlab/internal/evidence"
+	"xidlab/internal/inspect"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/test/testsize"
 )
 
+// buildSimulator chooses the managers in these folders of testdata, and the built-in ones except pipeline.
+func buildSimulator(t testing.TB, folders ...string) *Simulator {
+	check := func(err error) {
+		if t.Helper(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i := range folders {
+		folders[i] = "xidlab/harness/predict/testdata/" + folders[i]
+	}
+	requests, dir, err := build.ParseRequests(build.SourceDir(), folders)
+	check(err)
+	m, err := build.Open(t.Context(), dir, build.SimulatorTag)
+	check(err)
+	t.Cleanup(func() { m.Close() })
+	var designs []build.Design
+	var names []string
+	for _, r := range requests {
+		d, err := m.Find(t.Context(), r)
+		check(err)
+		check(m.Verify(t.Context(), &d))
+		designs, names = append(designs, d), append(names, d.Variant)
+	}
+	s, _, err := Build(t.Context(), m, designs, 2, func(float64, string) {})
+	check(err)
+	for _, v := range inspect.Own {
+		if v.Name != "pipeline" {
+			s.Variants = append(s.Variants, v.Name)
+		}
+	}
+	s.Variants = append(s.Variants, names...)
+	return s
+}
+
 // TestSimulator builds the simulator once, with managers of a user. The simulator is a
 // program of its own, so other build tags would test the same.
 func TestSimulator(t *testing.T) {
 	testsize.Compiles(t)
-	inv := commandtest.Invocation(nil, nil)
-	inv.Log, inv.Variants = new(strings.Builder), base.OwnVariants
-	f := &predictFlags{SimulatorFlags: base.SimulatorFlags{Processes: 2}}
-	for _, name := range []string{"packed", "padded", "faulty", "library"} {
-		f.With = append(f.With, "./testdata/simulated/"+name)
-	}
-	sim, err := base.BuildSimulator(t.Context(), inv, &f.SimulatorFlags)
+	sim := buildSimulator(t, "simulated/packed", "simulated/padded", "simulated/faulty", "simulated/library")
+	chip, err := profile.Load(profile.Default)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer sim.Close()
-	profile, err := predict.LoadProfile(predict.DefaultProfile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	profile.Validated = evidence.Validity{Cores: profile.Cores(), BusyLocks: profile.Cores()} // every simulation is looked at
+	chip.Validated = evidence.Validity{Cores: chip.Cores(), BusyLocks: chip.Cores()} // every simulation is looked at
 	sweep := func(variants, workloads string, cores ...int) *evidence.Prediction {
-		chosen, err := f.chosenWorkloads(workloads)
+		chosen, err := choose(strings.Split(workloads, ","), "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		p, err := predict.Sweep(t.Context(), sim.Run, predict.Settings{Machine: profile, Seed: 1, Seeds: 1, Length: 0.2}, flagset.Split(variants), chosen, cores)
+		p, err := study.Sweep(t.Context(), sim.Run, study.Settings{Machine: chip, Seed: 1, Seeds: 1, Length: 0.2}, strings.Split(variants, ","), chosen, cores)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -70,7 +94,7 @@ func TestSimulator(t *testing.T) {
 		}
 	})
 	t.Run("the clock limits the variants with only sessions", func(t *testing.T) {
-		p := sweep("osic,hekaton", predictedSessions, 1, 8)
+		p := sweep("osic,hekaton", workloads.Guarded, 1, 8)
 		for i, want := range []string{"osic.Manager.clock", "hekaton.Manager.clock"} {
 			if limit, _, _ := p.Curves[i].Last().LimitCells(); limit != want {
 				t.Errorf("the limit is %q, want %s", limit, want)
@@ -78,7 +102,7 @@ func TestSimulator(t *testing.T) {
 		}
 	})
 	t.Run("with work, only the lock stops scaling", func(t *testing.T) {
-		p := sweep("rwmutex,epoch,pipeline", predictedSessions+"/work=5us/active=16", 1, 32)
+		p := sweep("rwmutex,epoch,pipeline", workloads.Guarded+"/work=5us/active=16", 1, 32)
 		for i, scales := range []bool{false, true, true} {
 			alone, all := p.Curves[i].Points[0].Rate, p.Curves[i].Last().Rate
 			if alone < 170e3 || alone > 210e3 || (all > 24*alone) != scales {
@@ -88,34 +112,34 @@ func TestSimulator(t *testing.T) {
 	})
 	t.Run("padding and group clears get only credible figures", func(t *testing.T) {
 		on := func(name, variants, load string, cores ...int) []evidence.Curve {
-			usual := profile
-			defer func() { profile = usual }()
-			if profile, err = predict.LoadProfile(name); err != nil {
+			usual := chip
+			defer func() { chip = usual }()
+			if chip, err = profile.Load(name); err != nil {
 				t.Fatal(err)
 			}
 			return sweep(variants, load, cores...).Curves
 		}
 		const measured = 2.1 // the gain of padding in docs/report.md
-		for _, name := range predict.Profiles() {
+		for _, name := range profile.Names() {
 			curves := on(name, "epoch,epoch/padding=false", "autocommit", 1, 2)
 			gain, withheld := curves[0].Last().Rate/curves[1].Last().Rate, curves[1].Last().Cores == 1
 			if withheld == (name == "graviton2") || !withheld && (gain < measured/1.5 || gain > measured*1.5) {
 				t.Errorf("%s: %+v", name, curves)
 			}
 		}
-		curves := on("graviton2", "rwmutex,procarray", predictedSessions+"/work=20us", 16, 32)
+		curves := on("graviton2", "rwmutex,procarray", workloads.Guarded+"/work=20us", 16, 32)
 		if curves[0].Last().Cores != 32 || curves[1].Last().Cores != 16 {
 			t.Errorf("%+v", curves)
 		}
 	})
 	t.Run("two threads that scan after each commit take turns", func(t *testing.T) {
-		slow, err := predict.LoadProfile("graviton2")
+		slow, err := profile.Load("graviton2")
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := predict.Settings{Machine: slow, Seed: 1, Seeds: 1, Length: 1}
-		loads := []predict.Workload{{Name: "txn-horizon/oldest=active"}, {Name: "session-horizon"}}
-		p, err := predict.Sweep(t.Context(), sim.Run, s, []string{"epoch"}, loads, []int{1, 2})
+		s := study.Settings{Machine: slow, Seed: 1, Seeds: 1, Length: 1}
+		loads := []study.Workload{{Name: "txn-horizon/oldest=active"}, {Name: "session-horizon"}}
+		p, err := study.Sweep(t.Context(), sim.Run, s, []string{"epoch"}, loads, []int{1, 2})
 		if err != nil || len(p.Curves) != len(loads) {
 			t.Fatal(p, err)
 		}
@@ -127,7 +151,7 @@ func TestSimulator(t *testing.T) {
 	})
 	t.Run("more threads share the state of the turns", func(t *testing.T) {
 		limits := machine.Limits{Time: 1e6, Events: 1e6, Memory: 1 << 30}
-		j := job.Job{Variant: "epoch", Workload: "txn-horizon/oldest=required", Cores: 4, Machine: profile, Limits: limits}
+		j := job.Job{Variant: "epoch", Workload: "txn-horizon/oldest=required", Cores: 4, Machine: chip, Limits: limits}
 		outcomes, err := sim.Run(t.Context(), []job.Job{j})
 		if err != nil || len(outcomes[0].Stalls) == 0 {
 			t.Fatal(outcomes, err)
@@ -136,16 +160,6 @@ func TestSimulator(t *testing.T) {
 			if s.Field == "epoch.Manager.turns.state" && s.Transfers > outcomes[0].Units/50 {
 				t.Errorf("%+v in %.0f transactions", s, outcomes[0].Units)
 			}
-		}
-	})
-	t.Run("work adds pipeline to the default variants", func(t *testing.T) {
-		inv.Variants = base.OwnVariants
-		other, err := base.BuildSimulator(t.Context(), inv, &base.SimulatorFlags{With: f.With, Work: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if other.Close(); !slices.Contains(other.Variants, "pipeline") || len(other.Variants) != len(sim.Variants)+1 {
-			t.Error(other.Variants)
 		}
 	})
 	t.Run("the hardware clock scales", func(t *testing.T) {
@@ -159,7 +173,7 @@ func TestSimulator(t *testing.T) {
 		const cores = 8
 		perWrite := func(variant string) float64 {
 			limits := machine.Limits{Time: 1e6, Events: 1e6, Memory: 1 << 30}
-			outcomes, err := sim.Run(t.Context(), []job.Job{{Variant: variant, Workload: "read-mostly", Cores: cores, Machine: profile, Limits: limits}})
+			outcomes, err := sim.Run(t.Context(), []job.Job{{Variant: variant, Workload: "read-mostly", Cores: cores, Machine: chip, Limits: limits}})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -191,8 +205,8 @@ func TestSimulator(t *testing.T) {
 	})
 	t.Run("mutexes settle", func(t *testing.T) {
 		rate := func(length float64) float64 {
-			s := predict.Settings{Machine: profile, Seed: 1, Seeds: 3, Length: length}
-			p, err := predict.Sweep(t.Context(), sim.Run, s, []string{"rwmutex"}, []predict.Workload{{Name: "txn-snapshot/active=0"}}, []int{128})
+			s := study.Settings{Machine: chip, Seed: 1, Seeds: 3, Length: length}
+			p, err := study.Sweep(t.Context(), sim.Run, s, []string{"rwmutex"}, []study.Workload{{Name: "txn-snapshot/active=0"}}, []int{128})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -204,7 +218,17 @@ func TestSimulator(t *testing.T) {
 	})
 	t.Run("repeats after other simulations", func(t *testing.T) {
 		first := sweep("faulty,sharded,epoch", "txn,read-mostly,"+workloads.BuiltinTrace, 3, 16)
-		f.Processes = 1
+		run := sim.Run
+		defer func() { sim.Run = run }()
+		sim.Run = func(ctx context.Context, jobs []job.Job) (all []job.Outcome, _ error) { // one process at a time
+			for _, j := range jobs {
+				one, err := run(ctx, []job.Job{j})
+				if all = append(all, one...); err != nil {
+					return nil, err
+				}
+			}
+			return all, nil
+		}
 		again := sweep("faulty,sharded,epoch", "txn,read-mostly,"+workloads.BuiltinTrace, 3, 16)
 		if !reflect.DeepEqual(first, again) || len(first.Curves) != 7 {
 			a, _ := json.Marshal(first)
@@ -217,6 +241,11 @@ func TestSimulator(t *testing.T) {
 		if len(p.Failures) != 2 || len(p.Skipped) != 1 || len(p.Curves) != 1 {
 			t.Fatalf("%+v", p)
 		}
-		commandtest.Contains(t, p.Failures[0].Error+p.Failures[1].Error+p.Skipped[0].Lacks, "deadlock: every thread waits for a lock (faulty.go:", "rollback (faulty.go:", "core.Retainer")
+		text := p.Failures[0].Error + p.Failures[1].Error + p.Skipped[0].Lacks
+		for _, want := range []string{"deadlock: every thread waits for a lock (faulty.go:", "rollback (faulty.go:", "core.Retainer"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("no %q in %s", want, text)
+			}
+		}
 	})
 }

@@ -1,4 +1,4 @@
-package predict
+package study
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package predict
+package study
 
 //ci:skip-package race
 
@@ -7,51 +7,26 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
+	"xidlab/harness/predict/profile"
 	"xidlab/internal/evidence"
-	"xidlab/internal/limit"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/measured"
-	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
 
-func profile(t *testing.T, name string) evidence.Profile {
+func load(t *testing.T, name string) evidence.Profile {
 	t.Helper()
-	p, err := LoadProfile(name)
+	p, err := profile.Load(name)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return p
-}
-
-func TestProfiles(t *testing.T) {
-	for _, name := range Profiles() {
-		if p := profile(t, name); p.Name != name || p.Basis == "" {
-			t.Errorf("%s has the name %q and the basis %q", name, p.Name, p.Basis)
-		}
-	}
-	good := testfile.Read(t, "profiles/xeon.json")
-	for want, text := range map[string]string{
-		"it is empty":        "",
-		"text follows":       good + good,
-		`"holds"`:            strings.Replace(good, `"hold"`, `"holds"`, 1),
-		"control characters": strings.Replace(good, `"xeon"`, `"\u001b[2J"`, 1),
-		"exceeds the limit":  strings.Repeat(" ", int(limit.SmallBytes.Most)) + good,
-		`no "name"`:          "{}",
-	} {
-		file := filepath.Join(t.TempDir(), "p.json")
-		testfile.Write(t, file, text)
-		if _, err := LoadProfile(file); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %s", err, want)
-		}
-	}
 }
 
 func TestPublishedMeasurements(t *testing.T) {
@@ -78,7 +53,7 @@ func TestPublishedMeasurements(t *testing.T) {
 	if r, err := kernels["go-mutex"].simulate(p, 0, judgeFrom, 1, 1e6); err != nil || !hasBusyLocks(job.Outcome{Result: r}) {
 		t.Errorf("a bare mutex would get a figure: %+v, %v", r, err)
 	}
-	fitted, shipped := trials[1].Machine, profile(t, evidence.TargetChip)
+	fitted, shipped := trials[1].Machine, load(t, evidence.TargetChip)
 	for i, figure := range []float64{fitted.Levels[0].Transfer, fitted.Hold, fitted.Share, fitted.Costs.Atomic} {
 		if want := []float64{shipped.Levels[0].Transfer, shipped.Hold, shipped.Share, shipped.Costs.Atomic}[i]; math.Abs(figure/want-1) > 0.25 {
 			t.Errorf("the fit is %+v, but the profile %+v", fitted, shipped)
@@ -124,7 +99,7 @@ func formula(_ context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error
 }
 
 func TestSweep(t *testing.T) {
-	s := Settings{Machine: profile(t, "xeon"), Seed: 1, Seeds: 3, Length: 1}
+	s := Settings{Machine: load(t, "xeon"), Seed: 1, Seeds: 3, Length: 1}
 	s.Machine.Costs.Op, s.Machine.Band = 1, 2
 	p, err := Sweep(t.Context(), formula, s, []string{"bare", "ops", "wrong"}, []Workload{{Name: "w"}}, []int{1, 4})
 	if err != nil || len(p.Curves) != 1 || len(p.Skipped) != 1 || len(p.Failures) != 1 || p.Failures[0].Threads != 4 {
@@ -174,14 +149,14 @@ func measuredOn(t *testing.T, p evidence.Profile, factor float64) *measured.Run 
 func anyRow(_, workload string) (Workload, string) { return Workload{Name: workload}, "" }
 
 func TestCalibration(t *testing.T) {
-	truth := profile(t, DefaultProfile)
+	truth := load(t, profile.Default)
 	truth.Levels[0].Transfer, truth.Costs.Op, truth.Costs.Line = 60, 2*truth.Costs.Op, 3*truth.Costs.Line
 	trial := func(factor float64) *evidence.Trial {
 		m, err := NewMeasurement(measuredOn(t, truth, factor), anyRow)
 		if err != nil {
 			t.Fatal(err)
 		}
-		trial, err := m.Trial(t.Context(), formula, Settings{Machine: profile(t, DefaultProfile), Seed: 1, Seeds: 1, Length: 1})
+		trial, err := m.Trial(t.Context(), formula, Settings{Machine: load(t, profile.Default), Seed: 1, Seeds: 1, Length: 1})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -208,13 +183,13 @@ func TestFitKnowsWhetherThereIsACounter(t *testing.T) {
 		arch, fallback string
 		want           bool
 	}{{"amd64", "", false}, {"arm64", "", true}, {"amd64", "the counters differ", true}} {
-		r := measuredOn(t, profile(t, DefaultProfile), 1)
+		r := measuredOn(t, load(t, profile.Default), 1)
 		r.Env.Arch, r.Designs, r.Rows = c.arch, evidence.Designs{{Fallback: c.fallback}}, r.Rows[3:5]
 		m, err := NewMeasurement(r, anyRow)
 		if err != nil {
 			t.Fatal(err)
 		}
-		trial, err := m.Trial(t.Context(), formula, Settings{Machine: profile(t, "graviton2"), Seed: 1, Seeds: 1, Length: 1})
+		trial, err := m.Trial(t.Context(), formula, Settings{Machine: load(t, "graviton2"), Seed: 1, Seeds: 1, Length: 1})
 		if err != nil || trial.Machine.NoCounter != c.want {
 			t.Errorf("%+v: %+v, %v", c, trial, err)
 		}
@@ -226,7 +201,7 @@ func TestUnusableRuns(t *testing.T) {
 		"one-thread case": func(r measured.Row) bool { return r.Threads == 1 },
 		"several threads": func(r measured.Row) bool { return r.Threads == 2 },
 	} {
-		r := measuredOn(t, profile(t, DefaultProfile), 1)
+		r := measuredOn(t, load(t, profile.Default), 1)
 		r.Rows = slices.DeleteFunc(r.Rows, drop)
 		if _, err := NewMeasurement(r, anyRow); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
@@ -235,16 +210,16 @@ func TestUnusableRuns(t *testing.T) {
 }
 
 func TestCalibrationReportsAFailure(t *testing.T) {
-	r := measuredOn(t, profile(t, DefaultProfile), 1)
+	r := measuredOn(t, load(t, profile.Default), 1)
 	r.Rows[len(r.Rows)-1].Variant = "wrong"
 	m, _ := NewMeasurement(r, anyRow)
-	if _, err := m.Trial(t.Context(), formula, Settings{Machine: profile(t, DefaultProfile), Seed: 1, Seeds: 1, Length: 1}); !errors.Is(err, ErrFailed) {
+	if _, err := m.Trial(t.Context(), formula, Settings{Machine: load(t, profile.Default), Seed: 1, Seeds: 1, Length: 1}); !errors.Is(err, ErrFailed) {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestDisturbedReferences(t *testing.T) {
-	p := profile(t, DefaultProfile)
+	p := load(t, profile.Default)
 	for _, clean := range []int{1, 0} {
 		r := measuredOn(t, p, 1)
 		row := &r.Rows[2]

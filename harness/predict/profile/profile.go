@@ -1,4 +1,5 @@
-package predict
+// Package profile reads the descriptions of simulated machines, and has the built-in ones.
+package profile
 
 import (
 	"bytes"
@@ -17,30 +18,30 @@ import (
 	"xidlab/internal/textfile"
 )
 
-//go:embed profiles/*.json
+//go:embed *.json
 var profiles embed.FS
 
-// DefaultProfile is the machine that the project measures on, extended to more cores.
-const DefaultProfile = "lab"
+// Default is the machine that the project measures on, extended to more cores.
+const Default = "lab"
 
-// Profiles returns the names of the built-in profiles.
-func Profiles() (names []string) {
-	entries, _ := profiles.ReadDir("profiles") // embedded
+// Names returns the names of the built-in profiles.
+func Names() (names []string) {
+	entries, _ := profiles.ReadDir(".") // embedded
 	for _, e := range entries {
 		names = append(names, strings.TrimSuffix(e.Name(), ".json"))
 	}
 	return names
 }
 
-// LoadProfile returns the built-in profile of that name, or else reads the file.
-func LoadProfile(name string) (evidence.Profile, error) {
-	data, err := profiles.ReadFile("profiles/" + name + ".json")
+// Load returns the built-in profile of that name, or else reads the file.
+func Load(name string) (evidence.Profile, error) {
+	data, err := profiles.ReadFile(name + ".json")
 	own := err != nil
 	if own {
 		data, err = textfile.ReadFile(name, limit.SmallBytes)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
-		return evidence.Profile{}, fmt.Errorf("there is no machine or file %q: choose from %s, or name a profile", name, strings.Join(Profiles(), ", "))
+		return evidence.Profile{}, fmt.Errorf("there is no machine or file %q: choose from %s, or name a profile", name, strings.Join(Names(), ", "))
 	}
 	var p evidence.Profile
 	if err == nil {

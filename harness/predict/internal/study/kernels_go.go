@@ -1,4 +1,4 @@
-package predict
+package study
 
 import (
 	"math/rand/v2"

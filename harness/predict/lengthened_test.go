@@ -1,6 +1,6 @@
 //go:build !sim && !race
 
-package predict_test
+package predict
 
 import (
 	"flag"
@@ -8,23 +8,21 @@ import (
 	"math"
 	"os"
 	"runtime"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"text/tabwriter"
 	"time"
 
-	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/predict"
-	"xidlab/cli/internal/predict/testdata/lengthened"
+	"xidlab/harness/predict/internal/study"
+	"xidlab/harness/predict/profile"
+	"xidlab/harness/predict/testdata/lengthened"
 	"xidlab/harness/workload"
 	"xidlab/internal/evidence"
 	"xidlab/internal/stats"
 )
 
-var profileFlag = flag.String("machine", predict.DefaultProfile, "the profile of BenchmarkSecondCPU")
+var profileFlag = flag.String("machine", profile.Default, "the profile of BenchmarkSecondCPU")
 
 // A contest is one lock with critical sections of one length, in transactions of one length.
 type contest struct {
@@ -46,7 +44,7 @@ func BenchmarkSecondCPU(b *testing.B) {
 		b.Fatal("this benchmark needs two CPUs")
 	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2))
-	given, err := predict.LoadProfile(*profileFlag)
+	given, err := profile.Load(*profileFlag)
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -63,14 +61,14 @@ func BenchmarkSecondCPU(b *testing.B) {
 		for _, c := range contests {
 			name := c.choose(b)
 			c.gains = append(c.gains, measuredRate(b, name, 2)/measuredRate(b, name, 1))
-			spin, signal, switching := predict.MeasureWaiting(b)
+			spin, signal, switching := measureWaiting(b)
 			spins, signals, switches = append(spins, spin), append(signals, signal), append(switches, switching)
 		}
 	}
 	here := given
 	here.Spin, here.Signal = stats.Summarize(spins).Median, stats.Summarize(signals).Median
 	here.Switch = stats.Summarize(switches).Median
-	simulate := buildSimulator(b)
+	simulate := buildSimulator(b, "lengthened").Run
 	fmt.Printf("\nThe gain from the second CPU, on the profile %s with this machine's spin (%.0f ns), "+
 		"signal (%.0f ns) and switch (%.0f ns)\n", here.Name, here.Spin, here.Signal, here.Switch)
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
@@ -124,23 +122,11 @@ func measuredRate(b *testing.B, name string, workers int) float64 {
 	return rate
 }
 
-func buildSimulator(b *testing.B) predict.Simulator {
-	inv := commandtest.Invocation(nil, nil)
-	inv.Log, inv.Variants = new(strings.Builder), base.OwnVariants
-	flags := base.SimulatorFlags{With: base.WithFlag{"./testdata/lengthened"}, Processes: 2}
-	sim, err := base.BuildSimulator(b.Context(), inv, &flags)
-	if err != nil {
-		b.Fatal(err)
-	}
-	b.Cleanup(sim.Close)
-	return sim.Run
-}
-
 // predictedGain withholds no figure.
-func (c *contest) predictedGain(b *testing.B, simulate predict.Simulator, on evidence.Profile) float64 {
+func (c *contest) predictedGain(b *testing.B, simulate study.Simulator, on evidence.Profile) float64 {
 	on.Validated = evidence.Validity{Cores: 2, BusyLocks: 2}
-	p, err := predict.Sweep(b.Context(), simulate, predict.Settings{Machine: on, Seed: 1, Seeds: 3, Length: 1},
-		[]string{"lengthened"}, []predict.Workload{{Name: c.choose(b), Work: c.work}}, []int{1, 2})
+	p, err := study.Sweep(b.Context(), simulate, study.Settings{Machine: on, Seed: 1, Seeds: 3, Length: 1},
+		[]string{"lengthened"}, []study.Workload{{Name: c.choose(b), Work: c.work}}, []int{1, 2})
 	if err != nil || len(p.Curves) == 0 {
 		b.Fatal(err, p)
 	}

@@ -40,8 +40,8 @@ func BenchmarkRuntime(b *testing.B) {
 	})
 }
 
-// MeasureWaiting takes a short sample of those figures that unpinned goroutines depend on.
-func MeasureWaiting(b *testing.B) (spin, signal, switching float64) {
+// measureWaiting takes a short sample of those figures that unpinned goroutines depend on.
+func measureWaiting(b *testing.B) (spin, signal, switching float64) {
 	const rounds, spins = 20, 100
 	upTo := func(n int) func() bool { return func() bool { n--; return n >= 0 } }
 	var times []float64

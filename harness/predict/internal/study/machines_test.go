@@ -1,4 +1,4 @@
-package predict
+package study
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/predict/profile"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/measured"
 )
@@ -21,7 +22,7 @@ func TestAFailureOnAnotherMachineRemovesEveryCurve(t *testing.T) {
 		return outcomes, err
 	}
 	variants, workloads, cores := []string{"ops", "calls", "wrong"}, []Workload{{Name: "w"}}, []int{1, 2, 128}
-	on := func(name string) Settings { return Settings{Machine: profile(t, name), Seed: 1, Seeds: 1, Length: 1} }
+	on := func(name string) Settings { return Settings{Machine: load(t, name), Seed: 1, Seeds: 1, Length: 1} }
 	p, err := Sweep(t.Context(), onlyOnXeon, on("lab"), variants, workloads, cores)
 	for _, name := range []string{"epyc", "xeon"} {
 		if err == nil {
@@ -50,7 +51,7 @@ func TestASimulationHasRoomForTheWork(t *testing.T) {
 // The fit must not explain the work by slower instructions.
 func TestCalibrationKnowsTheWork(t *testing.T) {
 	const work = 20 * time.Microsecond
-	truth := profile(t, DefaultProfile)
+	truth := load(t, profile.Default)
 	r := measuredOn(t, truth, 1)
 	for _, row := range r.Rows {
 		if s := &row.Slices[0]; row.Variant != measured.Reference {
@@ -68,7 +69,7 @@ func TestCalibrationKnowsTheWork(t *testing.T) {
 }
 
 func TestTheWorkLimitsTheBand(t *testing.T) {
-	s := Settings{Machine: profile(t, "xeon"), Seed: 1, Seeds: 1, Length: 1}
+	s := Settings{Machine: load(t, "xeon"), Seed: 1, Seeds: 1, Length: 1}
 	s.Machine.Costs.Op, s.Machine.Band = 1, 2 // a core does a million units in a second
 	for work, want := range map[time.Duration]float64{100: 8e6, 800: 5e6, 1001: 4e6} {
 		p, err := Sweep(t.Context(), formula, s, []string{"ops"}, []Workload{{Name: "w", Work: work}}, []int{4})

@@ -1,21 +1,17 @@
-package predictcmd
+package predict
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"path/filepath"
 	"testing"
 
-	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/commandtest"
-	"xidlab/cli/internal/predict"
 	"xidlab/harness/measure/workloads"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
 )
 
-// The simulator must know of the work, because it then includes pipeline, and refuses a module that is too old.
+// The simulator must know of the work, because it then includes pipeline.
 func TestValidateTellsTheSimulatorOfWork(t *testing.T) {
 	for c, want := range map[[2]string]bool{
 		{workloads.Guarded, "20us"}: true, {workloads.Guarded, "0"}: false, {"ycsb-a", "20us"}: false,
@@ -28,12 +24,11 @@ func TestValidateTellsTheSimulatorOfWork(t *testing.T) {
 		}
 		path := filepath.Join(t.TempDir(), "run.json")
 		testfile.Write(t, path, string(data))
-		inv, reached, got := commandtest.Invocation(nil, nil), errors.New("reached"), false
-		inv.Simulator = func(_ context.Context, _ *base.Invocation, f *base.SimulatorFlags) (*base.Simulator, error) {
-			got = f.Work
+		reached, got := errors.New("reached"), false
+		_, err = Validate(t.Context(), Config{Simulator: func(work bool) (*Simulator, error) {
+			got = work
 			return nil, reached
-		}
-		_, err = validateRun(t.Context(), inv, &predictFlags{}, predict.Settings{}, path, "")
+		}}, path)
 		if !errors.Is(err, reached) || got != want {
 			t.Errorf("%s: the simulator got %v: %v", row.FullName(), got, err)
 		}

@@ -1,3 +1,0 @@
-// Package predict plans simulations, reduces them to predictions, and validates the simulated
-// machine against measurements. docs/predicting.md has the method.
-package predict
