@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"xidlab/harness/gate/internal/experiment"
-	"xidlab/harness/gate/internal/repotest"
 	"xidlab/internal/exit"
 	"xidlab/internal/inspect"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"

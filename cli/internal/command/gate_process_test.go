@@ -10,7 +10,6 @@ import (
 	"syscall"
 	"testing"
 
-	"xidlab/cli/internal/command/commandtest"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
@@ -20,7 +19,7 @@ import (
 // so that it does not. Each time the next one goes on.
 func TestGateKilled(t *testing.T) {
 	testsize.Compiles(t)
-	dir := commandtest.ScratchModule(t)
+	dir := inScratch(t)
 	args := gateArgs("-bench", "Sum", "-json")
 	saved := func(blocks int) {
 		t.Helper()
@@ -52,8 +51,8 @@ func TestGateKilled(t *testing.T) {
 // TestGateOtherSources: what an interrupted run left of other sources is not used.
 func TestGateOtherSources(t *testing.T) {
 	testsize.Compiles(t)
-	commandtest.ScratchModule(t)
-	commandtest.LeaveState(t)
+	inScratch(t)
+	testfile.Write(t, ".git/xbench-gate/state.json", `{"schema": 1, "key": "another", "seed": 5, "benchmarks": [{}]}`)
 	args := gateArgs("-bench", "Sum", "-budget", "1s")
 	code, _, log := command(t, append(args, "-junit", "no such folder/x.xml")...)
 	if !strings.Contains(log, "ignoring the interrupted run") || strings.Contains(log, "resuming") {

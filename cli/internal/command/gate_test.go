@@ -16,18 +16,16 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/gatecmd"
 	"xidlab/internal/exit"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
 
-// replaceIn replaces a text in a file.
-func replaceIn(t *testing.T, file, old, new string) {
-	t.Helper()
-	data, err := os.ReadFile(file)
-	if err != nil || !strings.Contains(string(data), old) {
-		t.Fatalf("%s has no %q: %v", file, old, err)
-	}
-	testfile.Write(t, file, strings.Replace(string(data), old, new, 1))
+// inScratch makes a scratch repository the working directory.
+func inScratch(t *testing.T) (dir string) {
+	dir = repotest.Scratch(t)
+	t.Chdir(dir)
+	return dir
 }
 
 // scratchFlags are for the scratch module. Its benchmarks report fixed times, and with
@@ -53,8 +51,8 @@ type gateResult struct {
 // benchmarks that is in no commit yet, and reports it in every form.
 func TestGate(t *testing.T) {
 	testsize.Compiles(t)
-	dir := commandtest.ScratchModule(t)
-	replaceIn(t, filepath.Join(dir, "work.go"), "var rounds = 1", "var rounds = 8")
+	dir := inScratch(t)
+	repotest.Edit(t, filepath.Join(dir, "work.go"), "var rounds = 1", "var rounds = 8")
 	junit, summary := filepath.Join(dir, "junit.xml"), filepath.Join(dir, "summary.md")
 	code, out, log := command(t, gateArgs("-junit", junit, "-summary", summary, "-annotate", "-accept", "None")...)
 	for _, note := range []string{"1 uncommitted change", "-accept None has no effect"} { // an early and a late one
@@ -90,7 +88,7 @@ func TestGate(t *testing.T) {
 // TestGatePasses: what has not changed passes, as JSON too.
 func TestGatePasses(t *testing.T) {
 	testsize.Compiles(t)
-	commandtest.ScratchModule(t)
+	inScratch(t)
 	code, out, log := command(t, gateArgs("-json", "-seed", "7")...)
 	var r gateResult
 	if err := json.Unmarshal([]byte(out), &r); code != exit.OK || err != nil {
@@ -104,8 +102,8 @@ func TestGatePasses(t *testing.T) {
 // An error row has exit code 2. The other benchmarks are judged and the reports written.
 func TestGateErrorRow(t *testing.T) {
 	testsize.Compiles(t)
-	commandtest.ScratchModule(t)
-	replaceIn(t, "work_test.go", "sink = Reverse(text)", `panic("no route")`)
+	inScratch(t)
+	repotest.Edit(t, "work_test.go", "sink = Reverse(text)", `panic("no route")`)
 	code, out, log := command(t, gateArgs("-json", "-junit", "gate.xml", "-summary", "gate.md")...)
 	var r gateResult
 	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Usage || r.Verdict != "ERROR" || r.Benchmarks[0].Verdict != "PASS" {
@@ -131,7 +129,7 @@ func TestGateRefusals(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	elsewhere := commandtest.ScratchModule(t)
+	elsewhere := inScratch(t)
 	for _, c := range []struct {
 		dir, args string
 		code      int
@@ -201,7 +199,7 @@ func TestGateLeavesNoStaleReports(t *testing.T) {
 func TestGateSelfTest(t *testing.T) {
 	testsize.Compiles(t)
 	file := filepath.Join(t.TempDir(), "self.jsonl")
-	commandtest.ScratchModule(t)
+	inScratch(t)
 	args := slices.Concat([]string{"gate", "-self-test", "-bench", "Sum", "-slowdown", "60", "-o", file}, scratchFlags) // the seed is in the file
 	code, out, log := command(t, append(args, "-runs", "1", "-slowed", "1")...)
 	if code != exit.OK || !strings.Contains(out, "runs, A against A slowed") {
@@ -232,7 +230,7 @@ func TestGateSelfTest(t *testing.T) {
 // TestGateInterrupted: an interruption while both sides are found and built has one
 // line and its code, and does not cost what an earlier run has saved.
 func TestGateInterrupted(t *testing.T) {
-	commandtest.ScratchModule(t)
+	inScratch(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	var out, log bytes.Buffer

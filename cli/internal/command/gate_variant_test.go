@@ -14,8 +14,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/cli/internal/command/commandtest"
 	"xidlab/internal/exit"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 )
 
@@ -30,8 +30,8 @@ func TestGateNamesTheVariant(t *testing.T) {
 	const variant = "sharded"
 	dir := t.TempDir()
 	copyRepository(t, dir)
-	commandtest.GitIn(t, dir, "init", "-q", "-b", "main")
-	commandtest.CommitAll(t, dir)
+	repotest.Git(t, dir, "init", "-q", "-b", "main")
+	repotest.Commit(t, dir)
 	t.Chdir(dir)
 
 	txn, snapshot := nsPerOp(t, "txn", variant), nsPerOp(t, "txn-snapshot/active=16", variant)
@@ -53,7 +53,7 @@ func TestGateNamesTheVariant(t *testing.T) {
 	}
 	insert("variants/sharded/manager.go", `func \(m \*Manager\) Begin\(\) core\.Xid \{\n`, "\tspin(beginTurns)\n")
 	insert("variants/sharded/snapshot.go", `func \(m \*Manager\) Snapshot\(self core\.Xid\) core\.Snapshot \{\n`, "\tspin(snapshotTurns)\n")
-	commandtest.CommitAll(t, dir)
+	repotest.Commit(t, dir)
 
 	code, out, log := onHost(t, "gate", "-base", "HEAD~1", "-quick", "-budget", "5m", "-json", "-annotate=false", "-summary=")
 	var r gateResult
@@ -84,11 +84,11 @@ func TestGateFailsUnboundedMemory(t *testing.T) {
 	}
 	dir := t.TempDir()
 	copyRepository(t, dir)
-	commandtest.GitIn(t, dir, "init", "-q", "-b", "main")
-	commandtest.CommitAll(t, dir)
+	repotest.Git(t, dir, "init", "-q", "-b", "main")
+	repotest.Commit(t, dir)
 	t.Chdir(dir)
 	const compact = "m.log.Compact(&m.guards)"
-	replaceIn(t, "variants/epoch/prepare.go", compact, "if m.maintenance.TryLock() { defer m.maintenance.Unlock(); "+compact+" }")
+	repotest.Edit(t, "variants/epoch/prepare.go", compact, "if m.maintenance.TryLock() { defer m.maintenance.Unlock(); "+compact+" }")
 	code, out, log := onHost(t, "gate", "-base", "HEAD", "-variant", "epoch", "-workload", "stalled-vacuum", "-disturbed", "-summary=")
 	if t.Log(out); code != exit.Failed || !regexp.MustCompile(`epoch +FAIL .* 0 → [1-9] retained-B/txn`).MatchString(out) {
 		t.Errorf("exit code %d\n%s", code, log)

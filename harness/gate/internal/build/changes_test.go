@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xidlab/harness/gate/internal/checkout"
-	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testsize"
 )
 

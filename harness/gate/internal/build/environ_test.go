@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testsize"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

@@ -17,7 +17,7 @@ import (
 
 	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
-	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"xidlab/harness/gate/internal/host"
-	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/gate/internal/repotest"
 	"xidlab/internal/pin"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

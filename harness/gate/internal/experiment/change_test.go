@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/gate/internal/repotest"
 	"xidlab/internal/format"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"xidlab/harness/gate/internal/benchout"
-	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testsize"
 )
 

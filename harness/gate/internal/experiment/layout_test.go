@@ -14,6 +14,7 @@ import (
 	"golang.org/x/perf/benchmath"
 
 	"xidlab/internal/pin"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
@@ -106,7 +107,7 @@ func TestLinkOrderOfTheNextBlock(t *testing.T) {
 // The sides of a self-test differ in their link order, but the checksum of a recorded self-test stays valid.
 func TestSelfTestLinksEachSide(t *testing.T) {
 	testsize.Compiles(t)
-	o := options(scratch(t))
+	o := options(repotest.Scratch(t))
 	o.Base, o.Layouts = "", 2
 	e := mustOpen(t, o)
 	binary := func(side Side) string { return e.sides.Binary(int(side), e.Benchmarks[0].Package, e.First[0]) }

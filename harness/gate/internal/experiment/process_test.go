@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )

@@ -15,32 +15,10 @@ import (
 	"time"
 
 	"xidlab/harness/gate/internal/host"
-	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
-
-// scratch is a repository with the module of testdata/scratch, in one commit.
-func scratch(t *testing.T) (dir string) {
-	t.Helper()
-	dir = t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("testdata/scratch")); err != nil {
-		t.Fatal(err)
-	}
-	repotest.Git(t, dir, "init", "-q", "-b", "main")
-	repotest.Commit(t, dir)
-	return dir
-}
-
-// edit replaces a text that stands once in the file.
-func edit(t *testing.T, file, old, new string) {
-	t.Helper()
-	data := testfile.Read(t, file)
-	if strings.Count(data, old) != 1 {
-		t.Fatalf("%q does not stand once in %s", old, file)
-	}
-	testfile.Write(t, file, strings.Replace(data, old, new, 1))
-}
 
 func options(dir string) Options {
 	return Options{
@@ -85,8 +63,8 @@ func mustStart(t *testing.T, e *Experiment) *State {
 // they should do, and nothing is left behind.
 func TestExperiment(t *testing.T) {
 	testsize.Compiles(t)
-	dir := scratch(t)
-	edit(t, filepath.Join(dir, "work.go"), "out := make([]byte, len(text))", "out := append(make([]byte, 0, len(text)+100), text...)")
+	dir := repotest.Scratch(t)
+	repotest.Edit(t, filepath.Join(dir, "work.go"), "out := make([]byte, len(text))", "out := append(make([]byte, 0, len(text)+100), text...)")
 	testfile.Write(t, filepath.Join(dir, "untracked.txt"), "")
 	e := mustOpen(t, options(dir))
 	if e.Dirty != 2 {
@@ -133,7 +111,7 @@ func TestExperiment(t *testing.T) {
 // confirmed in others. Nothing but the coin tells the sides apart.
 func TestEqualSides(t *testing.T) {
 	testsize.Compiles(t)
-	o := options(scratch(t))
+	o := options(repotest.Scratch(t))
 	o.Layouts = 2
 	e := mustOpen(t, o)
 	if !e.Unchanged {
@@ -157,7 +135,7 @@ func TestEqualSides(t *testing.T) {
 // and the rest for each iteration.
 func TestInjectedSlowdown(t *testing.T) {
 	testsize.Compiles(t)
-	dir := scratch(t)
+	dir := repotest.Scratch(t)
 	testfile.Write(t, filepath.Join(dir, "priced_test.go"), `package scratch
 import "testing"
 func BenchmarkPriced(b *testing.B) { b.ReportMetric(1000+1e6/float64(b.N), "ns/op") }
@@ -192,9 +170,9 @@ func TestRefusals(t *testing.T) {
 		want    string
 	}{
 		{"a base that does not build", func(t *testing.T, dir string, o *Options) {
-			edit(t, work(dir), "return sum", "return summ")
+			repotest.Edit(t, work(dir), "return sum", "return summ")
 			repotest.Commit(t, dir)
-			edit(t, work(dir), "return summ", "return sum")
+			repotest.Edit(t, work(dir), "return summ", "return sum")
 		}, false, "the base .* does not build: .*undefined: summ"},
 		{"a base that does not build with today's ruler", func(t *testing.T, dir string, o *Options) {
 			testfile.Write(t, filepath.Join(dir, "ruler/ruler_test.go"), "package ruler\nimport scratch \"example.com/scratch\"\nimport \"testing\"\nfunc BenchmarkX(*testing.B) { _ = scratch.New }\n")
@@ -202,7 +180,7 @@ func TestRefusals(t *testing.T) {
 			o.Same = []string{"ruler"}
 		}, false, `the base .* \(with ruler of the working tree\) does not build: .*scratch.New; -pkg PATTERN`},
 		{"a benchmark that is gone", func(t *testing.T, dir string, o *Options) {
-			edit(t, tests(dir), "size=1000", "n=1000")
+			repotest.Edit(t, tests(dir), "size=1000", "n=1000")
 		}, false, "Sum/size=1000: the benchmark is in the base .*, but not in the working tree.*renamed"},
 		{"a benchmark that is new", func(t *testing.T, dir string, o *Options) {
 			testfile.Write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
@@ -213,15 +191,15 @@ func TestRefusals(t *testing.T) {
 			os.RemoveAll(filepath.Join(dir, "sub"))
 		}, false, "X: the benchmark is in the base"},
 		{"a benchmark that is skipped now", func(t *testing.T, dir string, o *Options) {
-			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
+			repotest.Edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 		}, false, "Sum/size=1000: the benchmark is skipped at run time in the working tree, but not in the base"},
 		{"a benchmark that is not skipped any more", func(t *testing.T, dir string, o *Options) {
-			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
+			repotest.Edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 			repotest.Commit(t, dir)
-			edit(t, tests(dir), `b.Skip("no paper"); total := 0`, "total := 0")
+			repotest.Edit(t, tests(dir), `b.Skip("no paper"); total := 0`, "total := 0")
 		}, false, `Sum/size=1000: the benchmark is skipped at run time in the base .*\(the log has the reason\)(?s:.*): no paper\n`},
 		{"nothing but what is skipped", func(t *testing.T, dir string, o *Options) {
-			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
+			repotest.Edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 			repotest.Commit(t, dir)
 			o.Targets[0].Bench = "Sum"
 		}, false, "every benchmark is skipped at run time"},
@@ -261,7 +239,7 @@ func TestRefusals(t *testing.T) {
 			if !c.refused { // those change PATH
 				t.Parallel()
 			}
-			dir := scratch(t)
+			dir := repotest.Scratch(t)
 			o := options(dir)
 			c.change(t, dir, &o)
 			log := logOf(&o)
@@ -285,7 +263,7 @@ func TestRefusals(t *testing.T) {
 // TestNewBenchmark: -allow-new compares the others.
 func TestNewBenchmark(t *testing.T) {
 	testsize.Compiles(t)
-	dir := scratch(t)
+	dir := repotest.Scratch(t)
 	testfile.Write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
 	o := options(dir)
 	o.AllowNew = true
@@ -311,7 +289,7 @@ func TestNewBenchmark(t *testing.T) {
 // TestSkipped: what skips itself on both sides is named, and the others are compared.
 func TestSkipped(t *testing.T) {
 	testsize.Compiles(t)
-	dir := scratch(t)
+	dir := repotest.Scratch(t)
 	testfile.Write(t, filepath.Join(dir, "skip_test.go"), `package scratch
 import "testing"
 func BenchmarkPaper(b *testing.B) { b.Skip("no paper") }
@@ -352,7 +330,7 @@ func BenchmarkParts(b *testing.B) {
 // others have their verdicts.
 func TestNoTime(t *testing.T) {
 	testsize.Compiles(t)
-	dir := scratch(t)
+	dir := repotest.Scratch(t)
 	testfile.Write(t, filepath.Join(dir, "zero_test.go"), `package scratch
 import "testing"
 func BenchmarkZero(b *testing.B) { b.ReportMetric(200/max(float64(b.N), 1e9), "ns/op") } // as an empty one does
@@ -387,8 +365,8 @@ func BenchmarkOther(b *testing.B) { for b.Loop() { sink = Reverse(text) }; b.Rep
 // a benchmark that is gone.
 func TestTimeGone(t *testing.T) {
 	testsize.Compiles(t)
-	dir := scratch(t)
-	edit(t, filepath.Join(dir, "work_test.go"), "sink = total", `sink = total; b.ReportMetric(0, "ns/op")`)
+	dir := repotest.Scratch(t)
+	repotest.Edit(t, filepath.Join(dir, "work_test.go"), "sink = total", `sink = total; b.ReportMetric(0, "ns/op")`)
 	e := mustOpen(t, options(dir))
 	const want = "Sum/size=1000: the working tree: printed no time: the gate needs a result in ns/op"
 	if r := e.Result(mustStart(t, e)); r.Verdict != Error || r.Cause() != want {
@@ -399,7 +377,7 @@ func TestTimeGone(t *testing.T) {
 // TestSame: what measures is the working tree's on both sides.
 func TestSame(t *testing.T) {
 	testsize.Compiles(t)
-	dir := scratch(t)
+	dir := repotest.Scratch(t)
 	sub := filepath.Join(dir, "ruler")
 	old := filepath.Join(sub, "old.go")
 	testfile.Write(t, old, "package ruler\nvar _ = gone\n")
@@ -419,7 +397,7 @@ func TestSame(t *testing.T) {
 // TestStateSurvives: what an interrupted run has left is there still after one that
 // could not begin.
 func TestStateSurvives(t *testing.T) {
-	dir := scratch(t)
+	dir := repotest.Scratch(t)
 	work := filepath.Join(dir, ".git", workFolder)
 	testfile.Write(t, filepath.Join(work, stateFile), "{}")
 	o := options(dir)
@@ -435,7 +413,7 @@ func TestStateSurvives(t *testing.T) {
 // TestKey: with other test data, another base or another collector it is another
 // experiment, though the binaries are the same.
 func TestKey(t *testing.T) {
-	dir := scratch(t)
+	dir := repotest.Scratch(t)
 	e := &Experiment{Options: options(dir), First: []uint64{1}}
 	defer e.Close(false)
 	if err := e.prepareSides(t.Context()); err != nil {

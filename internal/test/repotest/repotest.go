@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/build"
 	"xidlab/internal/test/testfile"
 )
 
@@ -38,7 +38,10 @@ func (files Files) Write(t *testing.T, root string) {
 // Committed writes the files below a new root, and commits its folder "repo".
 func (files Files) Committed(t *testing.T) (root, repo string) {
 	t.Helper()
-	root = host.Resolved(t.TempDir())
+	root, err := filepath.EvalSymlinks(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
 	files.Write(t, root)
 	repo = filepath.Join(root, "repo")
 	Git(t, repo, "init", "-q", "-b", "main")
@@ -70,4 +73,26 @@ func WantErrorLine(t *testing.T, err error, pattern string) {
 	if err == nil || strings.Contains(err.Error(), "\n") || !regexp.MustCompile(pattern).MatchString(err.Error()) {
 		t.Errorf("got %v; want one line with %s", err, pattern)
 	}
+}
+
+// Scratch returns a repository with one commit, whose module has two benchmarks that report fixed times.
+func Scratch(t *testing.T) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(build.SourceDir(), "internal/test/repotest/testdata/scratch"))); err != nil {
+		t.Fatal(err)
+	}
+	Git(t, dir, "init", "-q", "-b", "main")
+	Commit(t, dir)
+	return dir
+}
+
+// Edit replaces a text that stands once in the file.
+func Edit(t *testing.T, file, old, new string) {
+	t.Helper()
+	data := testfile.Read(t, file)
+	if strings.Count(data, old) != 1 {
+		t.Fatalf("%q does not stand once in %s", old, file)
+	}
+	testfile.Write(t, file, strings.Replace(data, old, new, 1))
 }
