@@ -42,8 +42,8 @@ type gateResult struct {
 	Seed, Dirty int
 	Resumed     bool
 	Benchmarks  []struct {
-		Bench, Verdict, Reason string
-		First                  struct{ N int }
+		Verdict string
+		First   struct{ N int }
 	}
 }
 
