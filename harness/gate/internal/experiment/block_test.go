@@ -91,6 +91,8 @@ func TestExacts(t *testing.T) {
 		}
 		return blocks
 	}
+	cut := blocks(constantBlocks, func(int) float64 { return 2 }, func(int) float64 { return 3 })
+	cut[1].Slices = cut[1].Slices[:2]
 	is := func(v float64) func(int) float64 { return func(int) float64 { return v } }
 	for _, c := range []struct {
 		name   string
@@ -100,19 +102,17 @@ func TestExacts(t *testing.T) {
 		{"the same", blocks(7, is(2), is(2)), []Exact{{Unit: "allocs/op", A: 2, B: 2, Exact: true}}},
 		{"one more", blocks(7, is(2), is(3)), []Exact{{Unit: "allocs/op", A: 2, B: 3, Exact: true, Grew: true}}},
 		{"one less", blocks(7, is(2), is(1)), []Exact{{Unit: "allocs/op", A: 2, B: 1, Exact: true, Shrank: true}}},
-		{"too few to tell", blocks(6, is(2), is(3)), nil},
+		{"too few to tell", blocks(6, is(2), func(i int) float64 { return float64(3 + i%2) }), nil},
+		{"too few whole blocks, even for constant counts", cut, nil},
 		{"not counted", blocks(7, is(2), is(Unknown)), nil},
 		{"overlapping", blocks(7, func(i int) float64 { return float64(i % 5) }, func(i int) float64 { return float64(2 + i%5) }), []Exact{{Unit: "allocs/op", A: 2, B: 4}}},
 		{"apart, and not constant", blocks(7, func(i int) float64 { return float64(10 + i%2) }, func(i int) float64 { return float64(12 + i%2) }), []Exact{{Unit: "allocs/op", A: 10.5, B: 12.5, Grew: true}}},
 	} {
-		if got := Exacts(c.blocks); !reflect.DeepEqual(got, c.want) {
-			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
+		r, grew := defaultRule(1).final(&Subject{First: c.blocks}, 0), c.want != nil && c.want[0].Grew
+		if !reflect.DeepEqual(r.Exact, c.want) || (r.Verdict == Fail) != grew || c.want != nil && !grew && r.Verdict != Pass ||
+			grew && r.Reason != c.want[0].String() {
+			t.Errorf("%s: %s (%s) with %+v, want %+v", c.name, r.Verdict, r.Reason, r.Exact, c.want)
 		}
-	}
-	cut := blocks(7, is(2), is(3))
-	cut[3].Slices = cut[3].Slices[:2]
-	if got := Exacts(cut); got != nil {
-		t.Errorf("six whole blocks and a part of one: %+v, want nothing", got)
 	}
 }
 

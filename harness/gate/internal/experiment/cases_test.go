@@ -57,6 +57,15 @@ func judge(t *testing.T, o Options) *Result {
 
 func runGate(t *testing.T, o Options) *Result {
 	t.Helper()
+	e, s := mustMeasure(t, o)
+	if err := e.Close(false); err != nil {
+		t.Fatal(err)
+	}
+	return e.Result(s)
+}
+
+func mustMeasure(t *testing.T, o Options) (*Experiment, *State) {
+	t.Helper()
 	e := mustOpen(t, o)
 	s := mustStart(t, e)
 	cfg := e.Config()
@@ -66,13 +75,8 @@ func runGate(t *testing.T, o Options) *Result {
 			t.Errorf("the progress shows a PASS that the result will not have: %v", p.Report)
 		}
 	}
-	if err := Run(t.Context(), cfg, s); err != nil {
-		t.Fatal(err)
-	}
-	if err := e.Close(false); err != nil {
-		t.Fatal(err)
-	}
-	return e.Result(s)
+	finish(t, cfg, s)
+	return e, s
 }
 
 // wantOutcomes checks that the result has each benchmark once, and no other. The values

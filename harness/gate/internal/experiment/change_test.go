@@ -109,10 +109,7 @@ func BenchmarkAlloc(b *testing.B) { for range b.N { Grow() }; takes(b, 1000); b.
 	})
 	o.Long, o.ContentionCPUs, o.Accept = 30*time.Millisecond, 2, []string{"Periodic", "m.BenchmarkQueries", "Crash", "All"}
 	o.TestArgs = []string{"-test.outputdir=" + o.Dir + "/"}
-	e := mustOpen(t, o)
-	s, cfg := mustStart(t, e), e.Config()
-	cfg.Budget = ample
-	finish(t, cfg, s)
+	e, s := mustMeasure(t, o)
 	r := e.Result(s)
 	if err := errors.Join(e.Explain(t.Context(), s, r, ""), e.Close(false)); err != nil {
 		t.Fatal(err)
@@ -218,10 +215,7 @@ func BenchmarkBoth(b *testing.B) {
 func BenchmarkTime(b *testing.B) { takes(b, 1000*Cost()) }
 func BenchmarkMetric(b *testing.B) { takes(b, 1000); b.ReportMetric(float64(Cost()), "q") }`)})
 	o.Reach, o.Better = true, map[string]Direction{"q": Lower}
-	e := mustOpen(t, o)
-	s, cfg := mustStart(t, e), e.Config()
-	cfg.Budget = ample
-	finish(t, cfg, s)
+	e, s := mustMeasure(t, o)
 	r := e.Result(s)
 	if err := e.Explain(t.Context(), s, r, ""); err != nil {
 		t.Fatal(err)

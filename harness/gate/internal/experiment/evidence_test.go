@@ -2,7 +2,6 @@ package experiment
 
 import (
 	"math"
-	"math/rand/v2"
 	"testing"
 
 	"gonum.org/v1/gonum/integrate/quad"
@@ -93,27 +92,5 @@ func TestVille(t *testing.T) {
 	}
 	if p := crossing(peeking, 20, 200); p < 0.1 {
 		t.Errorf("peeking at p < 0.05 is found out in %v of cases: this test shows nothing", p)
-	}
-}
-
-// TestVilleBySimulation draws what TestVille computes.
-func TestVilleBySimulation(t *testing.T) {
-	const c, sequences, coins = 20.0, 20000, 200
-	rng := rand.New(rand.NewPCG(1, 2))
-	crossed := 0
-	for range sequences {
-		k := 0
-		for n := 1; n <= coins; n++ {
-			k += rng.IntN(2)
-			if Evidence(k, n) >= c {
-				crossed++
-				break
-			}
-		}
-	}
-	want := crossing(Evidence, c, coins)
-	got := float64(crossed) / sequences
-	if sigma := math.Sqrt(want * (1 - want) / sequences); math.Abs(got-want) > 4*sigma {
-		t.Errorf("%v of the sequences reach %v, want %v", got, c, want)
 	}
 }

@@ -26,21 +26,6 @@ const exactBlocks = 7
 // that varies at random looks like that with a probability of at most 2^-12.
 const constantBlocks = 3
 
-// Exacts compares the allocation counts of the two sides. External load does not change a count, so it
-// uses all complete blocks. It omits a metric that some sample lacks or that is always zero, and
-// returns nothing for fewer than seven blocks.
-func Exacts(blocks []Block) (found []Exact) {
-	if blocks = complete(blocks); len(blocks) < exactBlocks {
-		return nil
-	}
-	for _, c := range counts {
-		if e, known := c.compare(bySide(blocks), 0); known && !e.alwaysZero() {
-			found = append(found, e)
-		}
-	}
-	return found
-}
-
 // A count is an allocation metric.
 type count struct {
 	unit string

@@ -70,7 +70,7 @@ func finish(t *testing.T, cfg *Config, s *State) (all []Report) {
 		t.Fatal(err)
 	}
 	for _, b := range s.Subjects {
-		all = append(all, cfg.Rule.Final(b))
+		all = append(all, cfg.Rule.final(b, 0))
 	}
 	return all
 }

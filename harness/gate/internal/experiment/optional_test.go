@@ -53,7 +53,7 @@ func TestLeavesOut(t *testing.T) {
 	} {
 		e, x := withLook(base, c.look...)
 		b := &Subject{Benchmark: x.Benchmark, First: c.blocks, optional: true}
-		if final := e.Rule.Final(b); final.Verdict != Inconclusive || e.leavesOut(b, final) != c.want {
+		if final := e.Rule.final(b, 0); final.Verdict != Inconclusive || e.leavesOut(b, final) != c.want {
 			t.Errorf("%s: %s; want it left out: %v", name, final.Verdict, c.want)
 		}
 	}

@@ -132,6 +132,9 @@ func TestEveryOutcomeOnceInEveryFormat(t *testing.T) {
 	if got := [4]int{suite.Tests, suite.Failures, suite.Errors, suite.Skipped}; got != [4]int{10, 2, 1, 5} {
 		t.Errorf("tests, failures, errors, skipped: %v", got)
 	}
+	if m := suite.Cases[4].Failure.Message; m != "slow" || !strings.Contains(reportText(t, sample().WriteJUnit), `errors="0"`) {
+		t.Errorf("a failure has the message %q, or a count of 0 is left out", m)
+	}
 	equal("JUnit output", strings.Split(suite.Out, "\n"),
 		"FAIL: against main (0123456789ab), 2 of 6 benchmarks pass, 2 fail, 1 are inconclusive, 1 error, 1 new, 1 removed, 2 skipped", "note: a note")
 

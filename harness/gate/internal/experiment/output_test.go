@@ -32,10 +32,7 @@ func BenchmarkY(*testing.B) {}`),
 	})
 	o.AllowNew, o.Long = true, 30*time.Millisecond
 	log := logOf(&o)
-	e := mustOpen(t, o)
-	s, cfg := mustStart(t, e), e.Config()
-	cfg.Budget = ample
-	finish(t, cfg, s)
+	e, s := mustMeasure(t, o)
 	r, state := e.Result(s), filepath.Join(t.TempDir(), "state.json")
 	if err := s.Save(state); err != nil {
 		t.Fatal(err)

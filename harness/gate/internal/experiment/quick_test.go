@@ -47,8 +47,8 @@ func TestQuickFails(t *testing.T) {
 		{Slice{Nanoseconds: slowOp, Allocs: 1}, 300, 3, Undecided, Fail},
 	} {
 		b := sampled(t, c.blocks, 1, func(side Side) Slice { return [2]Slice{A: {Nanoseconds: slowOp}, B: c.work}[side] })
-		if r := defaultRule(c.benchmarks); r.Report(b).Verdict != c.early || r.Final(b).Verdict != c.final {
-			t.Errorf("%+v: %q, and %q at the end", c, r.Report(b).Verdict, r.Final(b).Verdict)
+		if r := defaultRule(c.benchmarks); r.assess(b, 0, false).Verdict != c.early || r.final(b, 0).Verdict != c.final {
+			t.Errorf("%+v: %q, and %q at the end", c, r.assess(b, 0, false).Verdict, r.final(b, 0).Verdict)
 		}
 	}
 }
@@ -78,7 +78,7 @@ func TestQuickErrorRates(t *testing.T) {
 	} {
 		runs, wrong := 500**simulations, 0
 		for seed := range runs {
-			if defaultRule(1).Final(sampled(t, c.blocks, uint64(seed), c.sample)).Verdict == Fail {
+			if defaultRule(1).final(sampled(t, c.blocks, uint64(seed), c.sample), 0).Verdict == Fail {
 				wrong++
 			}
 		}
@@ -102,7 +102,7 @@ func TestGrossSlowdownNeedsValidBlocks(t *testing.T) {
 				last.Slices[k] = Slice{Nanoseconds: c.base, Disturbed: "load"}
 			}
 		}
-		if got := defaultRule(1).Final(b).Verdict; got != c.want {
+		if got := defaultRule(1).final(b, 0).Verdict; got != c.want {
 			t.Errorf("%s: %s, want %s", name, got, c.want)
 		}
 	}

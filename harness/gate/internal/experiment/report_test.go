@@ -1,9 +1,6 @@
 package experiment
 
 import (
-	"bytes"
-	"encoding/json"
-	"encoding/xml"
 	"strings"
 	"testing"
 	"time"
@@ -32,10 +29,7 @@ func sample() *Result {
 }
 
 func TestTable(t *testing.T) {
-	var b bytes.Buffer
-	if err := sample().WriteTable(&b); err != nil {
-		t.Fatal(err)
-	}
+	got := reportText(t, sample().WriteTable)
 	want := `FAIL: Bad/size=1 is 12 % slower (17.8 → 20.0 µs)
 
 benchmark   verdict                 time   change       90 % interval
@@ -50,23 +44,19 @@ note: a note
 seed 5, 1.2s; -summary FILE and -json have the statistics
 FAIL: against main (0123456789ab), 2 of 4 benchmarks pass, 1 fail, 1 are inconclusive, 1 new
 `
-	if b.String() != want {
-		t.Errorf("got\n%swant\n%s", b.String(), want)
+	if got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
 	}
 	two := sample()
 	two.Benchmarks[2].Package = "example.com/q"
-	b.Reset()
-	if two.WriteTable(&b); !strings.Contains(b.String(), "example.com/q.Ugly") {
-		t.Errorf("two packages are not told apart in\n%s", b.String())
+	if got := reportText(t, two.WriteTable); !strings.Contains(got, "example.com/q.Ugly") {
+		t.Errorf("two packages are not told apart in\n%s", got)
 	}
 }
 
 func TestMarkdown(t *testing.T) {
-	var b bytes.Buffer
-	if err := sample().WriteMarkdown(&b); err != nil {
-		t.Fatal(err)
-	}
-	open, collapsed, _ := strings.Cut(b.String(), "<details>")
+	got := reportText(t, sample().WriteMarkdown)
+	open, collapsed, _ := strings.Cut(got, "<details>")
 	matches(t, open, `^### FAIL: Bad/size=1 is 12 % slower .*\n\nFAIL: against main`, `\| Bad/size=1 \| FAIL \| 17.8`,
 		`Not listed: 1 with`, `- Ugly \(INCONCLUSIVE\): the time was up\n`, `- a note\n`)
 	matches(t, collapsed, `\| Less \| PASS .* 7 \| 0 \| 31.88 \| .*<0.1.* 2 → 1 allocs/op`, `e-value`,
@@ -77,70 +67,14 @@ func TestMarkdown(t *testing.T) {
 }
 
 func TestAnnotations(t *testing.T) {
-	var b bytes.Buffer
-	if err := sample().WriteAnnotations(&b); err != nil {
-		t.Fatal(err)
-	}
+	got := reportText(t, sample().WriteAnnotations)
 	want := "::error title=FAIL%3A Bad/size=1::Bad/size=1 is 12 %25 slower (17.8 → 20.0 µs) (in example.com/p)" +
 		"%0A12.3 %25 slower, confirmed: 100%25, surely\n" +
 		"::notice title=INCONCLUSIVE%3A Ugly::a regression is not ruled out: " +
 		"Ugly measured +12.3 %25 (17.8 → 20.0 µs) (in example.com/p)%0Athe time was up\n" +
 		"::notice title=new%3A New-2::the base does not have it (in example.com/p)\n"
-	if b.String() != want {
-		t.Errorf("got\n%swant\n%s", b.String(), want)
-	}
-}
-
-func TestJUnit(t *testing.T) {
-	var b bytes.Buffer
-	if err := sample().WriteJUnit(&b); err != nil {
-		t.Fatal(err)
-	}
-	var s junitSuite
-	if err := xml.Unmarshal(b.Bytes(), &s); err != nil {
-		t.Fatal(err)
-	}
-	if s.Tests != 5 || s.Failures != 1 || s.Skipped != 2 || len(s.Cases) != 5 || !strings.Contains(b.String(), `errors="0"`) {
-		t.Errorf("%+v", s)
-	}
-	if c := s.Cases[1]; c.Class != "example.com/p" || c.Name != "BenchmarkBad/size=1" || c.Failure == nil || !strings.Contains(c.Failure.Message, "confirmed") {
-		t.Errorf("%+v", c)
-	}
-	if s.Cases[0].Failure != nil || s.Cases[2].Skipped == nil {
-		t.Errorf("%+v", s.Cases)
-	}
-}
-
-func TestJSON(t *testing.T) {
-	var b bytes.Buffer
-	if err := sample().WriteJSON(&b); err != nil {
-		t.Fatal(err)
-	}
-	var r Result
-	if err := json.Unmarshal(b.Bytes(), &r); err != nil || r.Verdict != Fail || len(r.Benchmarks) != 4 || r.Benchmarks[1].Bench != "BenchmarkBad/size=1" {
-		t.Errorf("%v: %+v", err, r)
-	}
-}
-
-// TestAllocations: what allocates more fails, whatever its time; what allocates
-// less passes and says so.
-func TestAllocations(t *testing.T) {
-	for after, want := range map[float64]Verdict{1: Pass, 2: Pass, 3: Fail} {
-		s := &Subject{}
-		for i := range 7 {
-			b := blockOf(i%2 == 0, 1, 1, 1, 1)
-			for k := range b.Slices {
-				b.Slices[k].Allocs, b.Slices[k].Bytes = 2, 64
-				if b.Side(k) == B {
-					b.Slices[k].Allocs = after
-				}
-			}
-			s.First = append(s.First, b)
-		}
-		r := defaultRule(1).Final(s)
-		if r.Verdict != want || (want == Fail) != strings.Contains(r.Reason, "2 → 3 allocs/op") {
-			t.Errorf("2 → %v: %v, %q; want %s", after, r.Verdict, r.Reason, want)
-		}
+	if got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
 	}
 }
 
@@ -148,9 +82,5 @@ func TestAcceptedRegressionIsListed(t *testing.T) {
 	r := sample()
 	(&Experiment{Options: Options{Accept: []string{"Bad", "example.com/p.BenchmarkUgly"}}}).accept(r.Benchmarks)
 	r.Verdict = Overall(r.Benchmarks)
-	var junit strings.Builder
-	if err := r.WriteJUnit(&junit); err != nil {
-		t.Fatal(err)
-	}
-	matches(t, printed(t, r)+junit.String(), `Bad/size=1 +accepted .*FAIL: 12.3 %`, `PASS: against .* 0 fail.* 2 accepted`, `::notice title=accepted`, `failures="0"`)
+	matches(t, printed(t, r)+reportText(t, r.WriteJUnit), `Bad/size=1 +accepted .*FAIL: 12.3 %`, `PASS: against .* 0 fail.* 2 accepted`, `::notice title=accepted`, `failures="0"`)
 }

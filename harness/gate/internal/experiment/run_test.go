@@ -34,7 +34,7 @@ func steady(names []string, cost func(b *Subject, side Side, layout uint64) floa
 func reports(cfg *Config, s *State) map[string]Report {
 	out := map[string]Report{}
 	for _, b := range s.Subjects {
-		out[b.Benchmark.String()] = cfg.Rule.Final(b)
+		out[b.Benchmark.String()] = cfg.Rule.final(b, 0)
 	}
 	return out
 }
@@ -61,9 +61,7 @@ func TestRun(t *testing.T) {
 		layouts = append(layouts, layout)
 		return inner(ctx, b, side, layout)
 	}
-	if err := Run(t.Context(), cfg, s); err != nil {
-		t.Fatal(err)
-	}
+	finish(t, cfg, s)
 	got := reports(cfg, s)
 	for name, want := range map[string]Verdict{"Same": Pass, "Slower": Fail, "Layout": Inconclusive, "Little": Pass, "Faster": Pass} {
 		if got[name].Verdict != want {
@@ -109,9 +107,7 @@ func TestBudget(t *testing.T) {
 		cfg, s := steady([]string{"Slower"}, func(_ *Subject, side Side, _ uint64) float64 { return 1 + 0.2*float64(side) })
 		cfg.Rule.Benchmarks = 5
 		cfg.Budget = time.Duration(c.blocks) * 4 * 45 * time.Millisecond
-		if err := Run(t.Context(), cfg, s); err != nil {
-			t.Fatal(err)
-		}
+		finish(t, cfg, s)
 		r := reports(cfg, s)["Slower"]
 		if r.Verdict != c.want || !strings.Contains(r.Reason, c.reason) {
 			t.Errorf("time for %d blocks: %v (%s); want %s, %s", c.blocks, r, r.Reason, c.want, c.reason)
@@ -127,9 +123,7 @@ func TestBudgetOfTwo(t *testing.T) {
 	cfg, s := steady([]string{"X"}, func(*Subject, Side, uint64) float64 { return 1 })
 	cfg.Budget = 8 * 4 * 45 * time.Millisecond
 	s.Spent = cfg.Budget / 2
-	if err := Run(t.Context(), cfg, s); err != nil {
-		t.Fatal(err)
-	}
+	finish(t, cfg, s)
 	if n := len(s.Subjects[0].First); n != 4 || s.Spent != cfg.Budget {
 		t.Errorf("%d blocks in the other half of a budget for 8, and %v of %v", n, s.Spent, cfg.Budget)
 	}
@@ -166,9 +160,7 @@ func TestNoisyMachine(t *testing.T) {
 		return Slice{Nanoseconds: 1, Disturbed: "others"}, nil
 	}
 	cfg.Rule.Blocks = 10
-	if err := Run(t.Context(), cfg, s); err != nil {
-		t.Fatal(err)
-	}
+	finish(t, cfg, s)
 	r := reports(cfg, s)["X"]
 	if r.Verdict != Inconclusive || r.Dropped != 30 || slices != 30 {
 		t.Errorf("%v, %d slices; want 30 blocks, each given up after a slice", r, slices)
@@ -180,9 +172,7 @@ func TestNoisyMachine(t *testing.T) {
 		s.Subjects[0].First = append(s.Subjects[0].First, blockOf(false, 1, 2, 2, 1))
 	}
 	cfg.Rule.Alpha = 0.1
-	if err := Run(t.Context(), cfg, s); err != nil {
-		t.Fatal(err)
-	}
+	finish(t, cfg, s)
 	if r := reports(cfg, s)["X"]; r.Verdict != Fail || slices != 30 || !strings.Contains(r.Reason, "neither confirm nor refute") {
 		t.Errorf("%v (%s), %d slices; want a FAIL after 30 more", r, r.Reason, slices)
 	}
@@ -233,9 +223,7 @@ func TestOneSidedDisturbance(t *testing.T) {
 			return slice, nil
 		}
 		cfg.Rule.Blocks = 10
-		if err := Run(t.Context(), cfg, s); err != nil {
-			t.Fatal(err)
-		}
+		finish(t, cfg, s)
 		r := reports(cfg, s)["X"]
 		if r.Verdict != Inconclusive || strings.Contains(r.Reason, "30 of them while the working tree ran") != (of == B) {
 			t.Errorf("all of side %d: %v (%s)", of, r, r.Reason)
@@ -282,9 +270,7 @@ func TestResume(t *testing.T) {
 	if blocks != 10 || again.Spent <= 0 {
 		t.Errorf("%d blocks and %v after 41 slices, want 10", blocks, again.Spent)
 	}
-	if err := Run(t.Context(), cfg, again); err != nil {
-		t.Fatal(err)
-	}
+	finish(t, cfg, again)
 	got := reports(cfg, again)
 	if got["Same"].Verdict != Pass || got["Other"].Verdict != Pass || got["Slower"].Verdict != Fail {
 		t.Errorf("%v", got)

@@ -260,28 +260,14 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// TestNewBenchmark: -allow-new compares the others.
+// -allow-new compares the others, even if the whole folder is new and asked for by name.
 func TestNewBenchmark(t *testing.T) {
 	testsize.Compiles(t)
 	dir := repotest.Scratch(t)
-	testfile.Write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
+	testfile.Write(t, filepath.Join(dir, "sub/new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
 	o := options(dir)
-	o.AllowNew = true
-	e := mustOpen(t, o)
-	if len(e.Benchmarks) != 2 || len(e.New) != 1 || e.New[0].Bench != "BenchmarkNew" {
-		t.Errorf("%v and %v", e.Benchmarks, e.New)
-	}
-	if err := e.Close(false); err != nil {
-		t.Fatal(err)
-	}
-
-	// So it is if the whole folder is new, and asked for by name.
-	os.Mkdir(filepath.Join(dir, "sub"), 0o777)
-	if err := os.Rename(filepath.Join(dir, "new_test.go"), filepath.Join(dir, "sub/new_test.go")); err != nil {
-		t.Fatal(err)
-	}
-	o.Targets[0].Packages = []string{".", "./sub", "./sub/..."}
-	if e, err := open(t, o); err != nil || len(e.Benchmarks) != 2 || len(e.New) != 1 {
+	o.AllowNew, o.Targets[0].Packages = true, []string{".", "./sub", "./sub/..."}
+	if e, err := open(t, o); err != nil || len(e.Benchmarks) != 2 || len(e.New) != 1 || e.New[0].Bench != "BenchmarkNew" {
 		t.Errorf("%+v, %v", e, err)
 	}
 }
@@ -316,14 +302,9 @@ func BenchmarkParts(b *testing.B) {
 	if len(e.Benchmarks) != 3 || e.Rule.Benchmarks != 3 {
 		t.Errorf("%v", e.Benchmarks)
 	}
-	var table, junit strings.Builder
 	r := e.Result(&State{})
-	if err := errors.Join(r.WriteTable(&table), r.WriteJUnit(&junit)); err != nil {
-		t.Fatal(err)
-	}
-	if text := table.String(); !regexp.MustCompile(`Parts/ink \(skipped\): the benchmark is skipped at run time on both sides: the log has the reason`).MatchString(text) || !strings.Contains(junit.String(), `skipped="3"`) {
-		t.Errorf("%s\n%s", text, junit.String())
-	}
+	matches(t, reportText(t, r.WriteTable), `Parts/ink \(skipped\): the benchmark is skipped at run time on both sides: the log has the reason`)
+	matches(t, reportText(t, r.WriteJUnit), `skipped="3"`)
 }
 
 // TestNoTime: a benchmark that prints no time is inconclusive, and says why; the
@@ -341,9 +322,7 @@ func BenchmarkOther(b *testing.B) { for b.Loop() { sink = Reverse(text) }; b.Rep
 	s := mustStart(t, e)
 	cfg := e.Config()
 	cfg.Rule.Blocks, cfg.Budget = 2, ample
-	if err := Run(t.Context(), cfg, s); err != nil {
-		t.Fatal(err)
-	}
+	finish(t, cfg, s)
 	r := e.Result(s)
 	if len(r.Benchmarks) != 4 || r.Verdict == Pass {
 		t.Fatalf("%+v", r)

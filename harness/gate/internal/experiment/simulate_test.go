@@ -44,34 +44,22 @@ func (m *machine) slice(effect float64) float64 {
 	return (1 + effect) * math.Exp(m.noise*(lasting+own)+wave)
 }
 
-// simulated is a whole run of the gate on m, with that many benchmarks, of which
+// simulated is a whole run of the gate on m, with 30 benchmarks, of which
 // the first are slower.
-func simulated(m *machine, rule Rule, seed uint64, slower int, effect float64, budget time.Duration) []Report {
-	s := &State{}
-	for i := range rule.Benchmarks {
+func simulated(t *testing.T, m *machine, seed uint64, slower int, effect float64) []Report {
+	cfg, s := steady(nil, nil)
+	effects := map[*Subject][2]float64{}
+	for i := range 30 {
 		s.Subjects = append(s.Subjects, &Subject{Benchmark: Benchmark{Bench: fmt.Sprint("B", i), CPUs: 1}, Iterations: 1})
+		if i < slower {
+			effects[s.Subjects[i]] = [2]float64{B: effect}
+		}
 	}
-	cfg := &Config{
-		Rule: rule, Seed: seed, Budget: budget, Layouts: []uint64{1, 2}, Confirm: []uint64{3, 4},
-		Now: func() time.Time { return m.now },
-		Slice: func(_ context.Context, b *Subject, side Side, _ uint64) (Slice, error) {
-			e := 0.0
-			var i int
-			fmt.Sscanf(b.Bench, "B%d", &i)
-			if side == B && i < slower {
-				e = effect
-			}
-			return Slice{Nanoseconds: m.slice(e), Allocs: Unknown, Bytes: Unknown}, nil
-		},
+	cfg.Rule, cfg.Seed, cfg.Now = defaultRule(30), seed, func() time.Time { return m.now }
+	cfg.Slice = func(_ context.Context, b *Subject, side Side, _ uint64) (Slice, error) {
+		return Slice{Nanoseconds: m.slice(effects[b][side]), Allocs: Unknown, Bytes: Unknown}, nil
 	}
-	if err := Run(context.Background(), cfg, s); err != nil {
-		panic(err)
-	}
-	var reports []Report
-	for _, b := range s.Subjects {
-		reports = append(reports, rule.Final(b))
-	}
-	return reports
+	return finish(t, cfg, s)
 }
 
 func defaultRule(benchmarks int) Rule {
@@ -90,10 +78,6 @@ func falseFails(runs int, noise, correlation, wave float64, judge func(m *machin
 		}
 	}
 	return float64(failed) / float64(runs)
-}
-
-func gateFails(m *machine, seed uint64) bool {
-	return Overall(simulated(m, defaultRule(30), seed, 0, 0, ample)) == Fail
 }
 
 // mutantFails is what many a CI job does: all of A, then all of B, a t-test, and
@@ -121,6 +105,7 @@ func mutantFails(m *machine, _ uint64) bool {
 // the same test says about a gate that does not keep it.
 func TestFalseFails(t *testing.T) {
 	runs := *simulations
+	gateFails := func(m *machine, seed uint64) bool { return Overall(simulated(t, m, seed, 0, 0)) == Fail }
 	for _, c := range []struct{ noise, correlation, wave float64 }{
 		{0.02, 0, 0}, {0.02, 0.9, 0.3}, {0.08, 0.5, 0}, {0.16, 0.7, 0.3}, {0.16, 0.95, 1},
 	} {
@@ -149,7 +134,7 @@ func TestPower(t *testing.T) {
 	} {
 		found, missed, wrong := 0, 0, 0
 		for i := range runs {
-			for k, r := range simulated(newMachine(uint64(i), c.noise, 0.5, 0.1), defaultRule(30), uint64(i), 10, c.effect, ample) {
+			for k, r := range simulated(t, newMachine(uint64(i), c.noise, 0.5, 0.1), uint64(i), 10, c.effect) {
 				switch {
 				case k >= 10 && r.Verdict == Fail:
 					wrong++

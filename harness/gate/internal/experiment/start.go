@@ -146,7 +146,7 @@ func (e *Experiment) timeNew(ctx context.Context, reserve time.Duration) error {
 				return err
 			}
 			e.New = slices.DeleteFunc(e.New, func(x Benchmark) bool { return x == name })
-			e.unjudged = append(e.unjudged, e.Rule.Report(b))
+			e.unjudged = append(e.unjudged, e.Rule.assess(b, 0, false))
 		}
 	}
 	return nil

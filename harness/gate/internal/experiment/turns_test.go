@@ -92,6 +92,6 @@ func TestAdviceOnLoad(t *testing.T) {
 			}
 		}
 		b.Units = map[string]Unit{"q": {Better: Lower}}
-		matches(t, strings.Join(defaultRule(1).Final(b).causes, "; "), "^[^;]*"+want) // the metric has the same cause
+		matches(t, strings.Join(defaultRule(1).final(b, 0).causes, "; "), "^[^;]*"+want) // the metric has the same cause
 	}
 }

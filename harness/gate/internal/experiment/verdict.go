@@ -48,10 +48,6 @@ type Report struct {
 	long   []float64 // the x of the long blocks, without a cost that is paid once
 }
 
-// Report evaluates the blocks of b so far. The verdict is Undecided if more blocks could still decide
-// it; see [Rule.Final].
-func (r Rule) Report(b *Subject) Report { return r.assess(b, 0, false) }
-
 // short judges the time of the short samples.
 func (r Rule) short(b *Subject) Report {
 	out := Report{Benchmark: b.Benchmark}
@@ -85,12 +81,9 @@ func (r Rule) short(b *Subject) Report {
 	return out
 }
 
-// Final is like Report, for when no more blocks will be run. Undecided becomes Inconclusive. A
-// FAIL remains a FAIL if time ran out before it was confirmed, because the first phase alone is
-// sufficient evidence. A benchmark that allocates more fails, regardless of its time.
-func (r Rule) Final(b *Subject) Report { return r.final(b, 0) }
-
-// final is Final with a share by which allocations may grow.
+// final judges b when no more blocks will be run. Undecided becomes Inconclusive. A FAIL remains a FAIL if time ran out
+// before it was confirmed, because the first phase alone is sufficient evidence. A benchmark whose allocations grow by
+// more than the tolerance fails, regardless of its time.
 func (r Rule) final(b *Subject, tolerance float64) Report { return r.assess(b, tolerance, true) }
 
 // shortFinal is short for when no more blocks will be run.
