@@ -76,16 +76,13 @@ func Defaults() Config {
 	}
 }
 
-// LeastTimeout limits the default of Config.Timeout, which is a tenth of the budget.
-const LeastTimeout = 5 * time.Second
-
 // options checks the config, and returns the experiment that it describes. It logs the notes.
 func (c *Config) options(ctx context.Context) (o *experiment.Options, notes []string, err error) {
 	o = &experiment.Options{
 		Base: c.Base, Skip: c.Skip, Tags: c.Tags, Setup: c.Setup, TestArgs: c.TestArgs, Tests: map[string][]byte{},
 		AllowNew: c.AllowNew, AllowRemoved: c.AllowRemoved, Accept: c.Accept, AllocTolerance: c.AllocTolerance,
 		Rule:  experiment.Rule{Threshold: c.Threshold, Alpha: c.Alpha, Blocks: c.Blocks, Benchmarks: 1},
-		Slice: c.Slice, Long: c.Long, Timeout: cmp.Or(c.Timeout, max(c.Budget/10, LeastTimeout)), Now: c.Now,
+		Slice: c.Slice, Long: c.Long, Timeout: cmp.Or(c.Timeout, max(c.Budget/10, 5*time.Second)), Now: c.Now,
 		Layouts: c.Layouts, Seed: *cmp.Or(c.Seed, new(rand.Uint64()>>1)), Disturbed: c.Disturbed,
 		Identity: !c.MeasureIdentical, Reach: true, Better: map[string]experiment.Direction{},
 		OnNote: c.note, OnOutput: func(lines string) { fmt.Fprint(c.Log, lines) },

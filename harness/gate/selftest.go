@@ -64,11 +64,7 @@ func SelfTest(ctx context.Context, c Config, t Trials, origin evidence.File) (*e
 	}
 	origin.SelfTest, origin.Partial, rates.Wanted = rates, len(records) < wanted, wanted
 	if t.File != "" {
-		rates.Records = filepath.Base(t.File)
-		// The file may have been begun by an earlier command.
-		if first, all, err := experiment.ReadSelfTest(t.File); err == nil && len(all) == len(records) {
-			origin.Xbench, origin.Command, origin.Started = first.Xbench, first.Command, first.Began
-		}
+		rates.Records, origin.Xbench, origin.Command, origin.Started = filepath.Base(t.File), h.Xbench, h.Command, h.Began
 		if info, err := os.Stat(t.File); err == nil && !origin.Partial {
 			origin.Finished = info.ModTime() // when the last run was appended
 		}

@@ -42,7 +42,7 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.StringVar(&f.Skip, "skip", "", "leave out the benchmarks that match `REGEXP`, as go test -skip does")
 	flagset.List(fs, &f.Tags, "tags", "build both sides with these tags, `TAG,...`")
 	fs.StringVar(&f.Setup, "setup", "", "run this shell `COMMAND` on each side before building, such as\n\t'go generate ./...'")
-	fs.DurationVar(&f.Timeout, "timeout", 0, "a benchmark that runs this long counts as hung (default: a tenth of\n\t-budget, at least "+gate.LeastTimeout.String()+")")
+	fs.DurationVar(&f.Timeout, "timeout", 0, "a benchmark that runs this long counts as hung (default: a tenth of\n\t-budget, at least 5s)")
 	fs.Float64Var(&f.allocTolerance, "alloc-tolerance", 100*f.AllocTolerance, "B/op and allocs/op may grow by this `PERCENT`")
 	fs.Float64Var(&f.threshold, "threshold", 100*f.Threshold, "smallest slowdown that can FAIL, in `PERCENT`; twice this\n\tslowdown passes at most one time in twenty")
 	fs.Float64Var(&f.Alpha, "alpha", f.Alpha, "maximum probability of a false FAIL per run")

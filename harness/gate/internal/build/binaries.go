@@ -134,9 +134,6 @@ func (s *Sides) Hash(h io.Writer, layout uint64) error {
 			if !pkg.builds() {
 				continue
 			}
-			if s.Checkout == nil { // the base follows from it, and recorded self-tests have this checksum
-				side = Work
-			}
 			if err := hashInputs(h, s.Binary(side, p.Path, layout), pkg); err != nil {
 				return err
 			}

@@ -20,7 +20,7 @@ import (
 )
 
 var (
-	linkedPackage = flag.String("linked", "workloads", "BenchmarkLinkOrders measures the package in this `DIR`")
+	linkedPackage = flag.String("linked", "../../workloads", "BenchmarkLinkOrders measures the package in this `DIR`")
 	linkedBench   = flag.String("linked-bench", "^BenchmarkWorkload$/^txn$/^variant=epoch$", "its benchmarks")
 )
 
@@ -104,7 +104,7 @@ func TestLinkOrderOfTheNextBlock(t *testing.T) {
 	}
 }
 
-// The sides of a self-test differ in their link order, but the checksum of a recorded self-test stays valid.
+// The sides of a self-test differ in their link order.
 func TestSelfTestLinksEachSide(t *testing.T) {
 	testsize.Compiles(t)
 	o := options(repotest.Scratch(t))
@@ -113,11 +113,6 @@ func TestSelfTestLinksEachSide(t *testing.T) {
 	binary := func(side Side) string { return e.sides.Binary(int(side), e.Benchmarks[0].Package, e.First[0]) }
 	if testfile.Read(t, binary(A)) == testfile.Read(t, binary(B)) || !e.Config().relink {
 		t.Error("the self-test does not see the effect of link orders")
-	}
-	key, err := e.Key()
-	testfile.Write(t, binary(A), testfile.Read(t, binary(B)))
-	if again, _ := e.Key(); err != nil || again != key {
-		t.Errorf("the key is %s (%v), but %s with equal binaries", key, err, again)
 	}
 }
 

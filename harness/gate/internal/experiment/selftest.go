@@ -203,6 +203,9 @@ func (t *SelfTest) open() (out io.WriteCloser, records []Record, err error) {
 	if err != nil {
 		return nil, nil, &host.Error{Err: err}
 	}
+	if whole > 0 { // an earlier command has begun the file
+		t.Header = h
+	}
 	return f, records, nil
 }
 
