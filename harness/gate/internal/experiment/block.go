@@ -92,7 +92,8 @@ func valid(blocks []Block) []Block {
 	return slices.DeleteFunc(complete(blocks), func(b Block) bool { return b.Disturbed() != "" })
 }
 
-func bySide(blocks []Block) (samples [2][]Slice) {
+func bySide(blocks []Block) [2][]Slice {
+	samples := [2][]Slice{make([]Slice, 0, 2*len(blocks)), make([]Slice, 0, 2*len(blocks))}
 	for i := range blocks {
 		for k, s := range blocks[i].Slices {
 			side := blocks[i].Side(k)

@@ -40,8 +40,9 @@ var counts = []count{
 func (c count) compare(samples [2][]Slice, tolerance float64) (e Exact, known bool) {
 	var values [2][]float64
 	for side := range samples {
-		for _, s := range samples[side] {
-			values[side] = append(values[side], c.of(s))
+		values[side] = make([]float64, len(samples[side]))
+		for i, s := range samples[side] {
+			values[side][i] = c.of(s)
 		}
 	}
 	a, b := values[A], values[B]

@@ -123,6 +123,7 @@ func (r Rule) judge(t Tally, fail float64) Verdict {
 
 // median of at least one value.
 func median(xs []float64) float64 {
-	s := slices.Sorted(slices.Values(xs))
+	s := slices.Clone(xs)
+	slices.Sort(s)
 	return (s[(len(s)-1)/2] + s[len(s)/2]) / 2
 }

@@ -125,7 +125,8 @@ func (r Rule) undecided(out *Report, b *Subject, state, cause string) {
 
 // clean returns the x of undisturbed blocks, and notes what it sees.
 func (r *Report) clean(blocks []Block) (xs []float64) {
-	var times [2][]float64
+	times := [2][]float64{make([]float64, 0, 2*len(blocks)), make([]float64, 0, 2*len(blocks))}
+	xs = slices.Grow(xs, len(blocks))
 	for i := range blocks {
 		b := &blocks[i]
 		if why := b.Disturbed(); why != "" {
