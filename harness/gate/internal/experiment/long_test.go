@@ -171,6 +171,8 @@ func TestLongErrorRates(t *testing.T) {
 		"unchanged":       {unchanged, Fail, mostFalse, 0.05},
 		"one-time":        {lazyTable, Fail, mostFalse, 0.05},
 		"periodic":        {tenPercent, Pass, mostLost, 0.05},
+		"large one-time":  {extra(func(float64) float64 { return 200e6 }), Fail, mostFalse, 0.05},
+		"that and 12 %":   {extra(func(n float64) float64 { return 200e6 + 120*n }), Pass, mostLost, 0.05},
 		"one-time, noisy": {extra(func(float64) float64 { return 6e6 }), Fail, mostFalse, 0.12},
 		"periodic, noisy": {extra(func(n float64) float64 { return math.Floor(n/60_000) * 7.2e6 }), Pass, mostLost, 0.12},
 	} {

@@ -3,7 +3,6 @@ package experiment
 import (
 	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -11,11 +10,9 @@ import (
 	"xidlab/internal/format"
 )
 
-// WriteMarkdown writes a summary in Markdown. It has the text of [Result.WriteTable], and collapsed statistics.
-func (r *Result) WriteMarkdown(w io.Writer) error { return r.WriteMarkdownWithin(w, math.MaxInt) }
-
-// WriteMarkdownWithin writes a summary of at most that many bytes. It leaves out statistics, then notes and then the
-// last rows, and says so. It writes nothing if not even the headline fits.
+// WriteMarkdownWithin writes a summary with the text of [Result.WriteTable], and collapsed statistics. To fit in size
+// bytes, it leaves out statistics, then notes and then the last rows, and says so. It writes nothing if not even the
+// headline fits.
 func (r *Result) WriteMarkdownWithin(w io.Writer, size int) error {
 	const leastNotes = 50
 	const largeSuite = 100 // the statistics of more benchmarks leave out those with unchanged code

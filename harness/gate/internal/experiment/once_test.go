@@ -6,7 +6,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
-	"time"
 )
 
 // A short sample of these models has 30,000 iterations, and a long one up to a million.
@@ -85,22 +84,6 @@ func TestSimilarSamplesShowNoOneTimeCost(t *testing.T) {
 		b := &Subject{Iterations: 10, Long: LongSamples{Iterations: long}}
 		if got := b.paidOnce(30, 10); got != want {
 			t.Errorf("with %d iterations, %v is paid once, want %v", long, got, want)
-		}
-	}
-}
-
-func TestOneTimeCostErrorRates(t *testing.T) {
-	for wrong, c := range map[Verdict]struct{ each, most float64 }{Fail: {0, mostFalse}, Pass: {120, mostLost}} {
-		runs, wrongs := 10**simulations, 0
-		for seed := range runs {
-			cfg, s := modelled(uint64(seed), 0.05, 5*time.Minute,
-				extra(func(n float64) float64 { return 200e6 + c.each*n }))
-			if finish(t, cfg, s)[0].Verdict == wrong {
-				wrongs++
-			}
-		}
-		if t.Logf("%d of %d runs %s", wrongs, runs, wrong); float64(wrongs) > c.most*float64(runs) {
-			t.Errorf("with %v ns more in each iteration, too many", c.each)
 		}
 	}
 }

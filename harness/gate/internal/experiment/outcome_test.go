@@ -5,6 +5,7 @@ import (
 	"encoding/xml"
 	"html"
 	"io"
+	"math"
 	"reflect"
 	"regexp"
 	"slices"
@@ -26,6 +27,8 @@ func reportText(t *testing.T, write func(io.Writer) error) string {
 	}
 	return b.String()
 }
+
+func (r *Result) WriteMarkdown(w io.Writer) error { return r.WriteMarkdownWithin(w, math.MaxInt) }
 
 func reportSuite(t *testing.T, r *Result) (s junitSuite) {
 	t.Helper()

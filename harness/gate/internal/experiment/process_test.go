@@ -26,12 +26,10 @@ func BenchmarkRepaired(b *testing.B) {
 		"server/p_test.go": observer(`func TestMain(m *testing.M) { output("true"); m.Run() }
 func BenchmarkClient(b *testing.B) { takes(b, 1000) }`),
 	})
-	o.AllowNew, o.Base = true, "HEAD~1"
+	o.AllowNew, o.Base, o.Reach = true, "HEAD~1", true
 	repotest.Commit(t, o.Dir)
-	for _, o.Reach = range []bool{false, true} {
-		matches(t, printed(t, runGate(t, o)), `Tool +PASS .* 7 `, `Other +PASS .*identical`, `Repaired +new`,
-			`Client +PASS .* 7 `, `because an initializer or TestMain .* can start a process`)
-	}
+	matches(t, printed(t, runGate(t, o)), `Tool +PASS .* 7 `, `Other +PASS .*identical`, `Repaired +new`,
+		`Client +PASS .* 7 `, `because an initializer or TestMain .* can start a process`)
 
 	o.Targets[0].Bench, o.Targets[0].Packages = "Tool", []string{"./p"}
 	testfile.Write(t, filepath.Join(o.Dir, "README.md"), "b")

@@ -178,9 +178,10 @@ func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, i int, 
 
 // open opens the file for appending and reads what it has. A line that was cut off
 // by an interruption is removed.
-func (t *SelfTest) open() (out io.WriteCloser, records []Record, err error) {
+func (t *SelfTest) open() (out *os.File, records []Record, err error) {
 	if t.File == "" {
-		return discard{}, nil, nil
+		out, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+		return out, nil, err
 	}
 	h, records, whole, err := readRecords(t.File)
 	if err != nil {
@@ -240,8 +241,3 @@ func readRecords(file string) (h Header, records []Record, whole int, err error)
 	}
 	return h, records, whole, nil
 }
-
-type discard struct{}
-
-func (discard) Write(p []byte) (int, error) { return len(p), nil }
-func (discard) Close() error                { return nil }
