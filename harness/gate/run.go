@@ -17,12 +17,12 @@ import (
 
 // A Report is the result of [Run].
 type Report struct {
-	// Err is nil after a PASS. Otherwise it has the headline and the exit code of the verdict.
-	Err error
+	Headline string // the verdict, and how many benchmarks have which
 }
 
 // Run compares the working tree with the base, and writes the reports. It resumes an interrupted run of the same
-// sources and settings. It returns no report if it has ended without a verdict; see [Withdraw].
+// sources and settings. Its error has the exit code of any verdict but PASS. It returns no report if it has ended
+// without a verdict; see [Withdraw].
 func Run(ctx context.Context, c Config) (_ *Report, err error) {
 	o, notes, err := c.options(ctx)
 	if err != nil {
@@ -88,15 +88,14 @@ func Run(ctx context.Context, c Config) (_ *Report, err error) {
 		return nil, stopped(ctx, err, true)
 	}
 	r.Took, r.Notes, r.Resumed = time.Since(began), notes, resumed
-	report := &Report{Err: verdictError(r.Verdict, r.Headline())}
-	if r.Verdict == experiment.Error {
-		report.Err = exit.UsageError(fmt.Errorf("%s; %s", r.Headline(), format.Line(r.Cause())))
-	}
+	report := &Report{r.Headline()}
 	if err := cmp.Or(c.report(r, logged), c.writeSamples(state)); err != nil {
 		return report, exit.EnvironmentError(fmt.Errorf("%w; run the same command with a writable output to reuse the measurements", err))
 	}
-	keep = false
-	return report, nil
+	if keep = false; r.Verdict == experiment.Error {
+		return report, exit.UsageError(fmt.Errorf("%s; %s", report.Headline, format.Line(r.Cause())))
+	}
+	return report, verdictError(r.Verdict, report.Headline)
 }
 
 // resumable returns what an interrupted run has left, and gives o its seed unless the config has one.

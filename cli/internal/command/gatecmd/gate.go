@@ -66,10 +66,8 @@ EXIT CODES
 				return f.testSelf(ctx, inv)
 			}
 			r, err := inv.Gate(ctx, f.Config)
-			if inv.GateReported = r != nil; r == nil {
-				return err
-			}
-			return exit.Join(err, r.Err)
+			inv.GateReported = r != nil
+			return err
 		}),
 	}
 }
