@@ -114,7 +114,8 @@
 //     path in the source or in -test-flags leads both to the same file. A go.work outside needs GOWORK=off.
 //   - A relative path that leaves the repository finds nothing on the base.
 //   - A variable that names git-ignored files keeps its path on the base, and a note names it.
-//   - A benchmark must run a tool from -setup by its name. If the tool includes C or assembly of the repository, use an empty GOCACHE.
+//   - A benchmark must run a tool from -setup by its name. If the tool includes C or assembly of the repository, use
+//     an empty GOCACHE.
 //   - Packages are built with -trimpath unless they ask for source paths, and go vet does not run.
 //   - A benchmark's name must not depend on its folder or on chance. Benchmarks are listed with testing.Verbose set.
 //   - A sub-benchmark that exists only because of a git-ignored file counts as new, unless it is named after the file.
@@ -127,5 +128,6 @@
 // leads to those in the working tree.
 //
 // A failure on the base counts as repaired, with -allow-new, unless the base lacks a file that the benchmark may
-// need or the new code fails in the base's folder too. A run without a verdict removes its JUnit file and earlier summaries.
+// need or the new code fails in the base's folder too. A run without a verdict removes its JUnit file and earlier
+// summaries.
 package gate
