@@ -18,9 +18,9 @@ import (
 
 	"golang.org/x/perf/benchfmt"
 
-	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/internal/atomicfile"
+	"xidlab/internal/host"
 	"xidlab/internal/pin"
 	"xidlab/internal/revision"
 )
@@ -44,9 +44,8 @@ type benchmarkLine struct {
 // runBenchmark measures the step, and replaces its old file in dir. A failed or interrupted run replaces nothing.
 func (s *step) runBenchmark(ctx context.Context, root, dir string, old *file, stderr io.Writer) error {
 	top := pin.ReadTopology()
-	origin := result.Origin{Command: s.command(dir), Started: time.Now().UTC(), Env: harness.ReadEnv(top, pin.NewClock())}
+	origin := result.Origin{Command: s.command(dir), Started: time.Now().UTC(), Env: host.ReadEnv(top, pin.NewClock())}
 	origin.Xbench = revision.Of(root)
-	origin.Env.GOMAXPROCS = len(top.Order()) // as xbench records it, or a CPU quota would give another fingerprint
 	var output bytes.Buffer
 	cmd := exec.CommandContext(ctx, "go", s.args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = root, &output, stderr

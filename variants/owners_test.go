@@ -92,7 +92,11 @@ func TestBurstOfOwnersIsFreed(t *testing.T) {
 // The last transactions of a burst hold the largest copies of the active set, and no call follows their commits.
 func TestIdleManagerDropsTheCopiesOfOwners(t *testing.T) {
 	for _, name := range []string{"rwmutex", "procarray", "readview"} {
-		open := func() fullManager { return variantNew(name)().(fullManager) }
+		v, err := Find(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		open := func() fullManager { return v.New().(fullManager) }
 		run := func(owners int) float64 {
 			return kept(open, func(m fullManager) {
 				xs := collect(10_000, func() core.Xid { m.AllocateCommitted(); return m.Begin() })

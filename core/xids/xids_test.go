@@ -12,8 +12,8 @@ import (
 	"xidlab/core/coretest"
 	"xidlab/core/xids"
 	"xidlab/example/starter"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/mvcc"
-	"xidlab/harness/workload"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/mutationtest"
 	"xidlab/internal/test/testsize"
@@ -107,7 +107,7 @@ func TestStoreSharesTransactions(t *testing.T) {
 
 func TestWorkloadSharesTransactions(t *testing.T) {
 	d := new(diary)
-	load, _ := workload.Find("session-guarded")
+	load, _ := workloads.Loads(workloads.Run, []string{"session-guarded"}, "", workloads.PaceMax)
 	run, err := load[0].Start(d.manager(), 1, 1)
 	if err != nil {
 		t.Fatal(err)

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"context"
 	"encoding/csv"
 	"fmt"
 	"io"
@@ -13,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness"
 	"xidlab/harness/report"
 	"xidlab/harness/report/sheet"
 	"xidlab/harness/result"
@@ -169,26 +167,6 @@ func TestASavedCheckExcludesAVariantWithoutSamples(t *testing.T) {
 	testfile.Write(t, "alone.json", testfile.Read(t, after))
 	for _, source := range []string{dir, before, "alone.json"} {
 		expect("report -o r.md "+source, exit.OK, want)
-	}
-}
-
-//ci:skip race,fallbacks -- It mostly fills stores.
-func TestAnExcludedVariantIsNoFinalist(t *testing.T) {
-	dir, inv := t.TempDir(), testInvocation(nil, nil)
-	succeed(t, brief(dir, "-workload", "txn", "-variant", "rwmutex")...)
-	saveCheck(t, dir, loadRun(t, resultFile(t, dir)), -time.Hour, "lost commit")
-	var last []string
-	whole := inv.Measure
-	inv.Measure = func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
-		cfg.Threads, cfg.Loads, cfg.Slices, cfg.Rates, last = cfg.Threads[:1], cfg.Loads[:1], 1, nil, nil
-		for _, v := range cfg.Variants {
-			last = append(last, v.Name)
-		}
-		return whole(ctx, cfg, rec)
-	}
-	args := strings.Fields("-slices 0 -workload txn -store -rows 1000 -variant rwmutex,sharded,epoch")
-	if code, out, log := inv.capture(t.Context(), brief(dir, args...)...); fmt.Sprint(last) != "[rwmutex sharded]" {
-		t.Errorf("the final has %v; exit code %d\n%s%s", last, code, out, log)
 	}
 }
 

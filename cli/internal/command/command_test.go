@@ -20,7 +20,6 @@ import (
 	"xidlab/harness/report/plot"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
-	"xidlab/harness/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
@@ -292,10 +291,9 @@ func TestList(t *testing.T) {
 	for _, v := range variants.All {
 		contains(t, out, v.Name, v.Summary)
 	}
-	for _, l := range slices.Concat(workload.All(), workload.Operations(), workload.Stored()) {
-		contains(t, out, l.Name(), l.Summary())
+	for _, e := range workloads.All() {
+		contains(t, out, e.Name, e.Summary)
 	}
-	contains(t, out, workloads.BuiltinTrace)
 }
 
 func TestEnvAndVersion(t *testing.T) {

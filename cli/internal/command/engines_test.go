@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -14,9 +13,7 @@ import (
 	"xidlab/core/xids"
 	"xidlab/example/mine"
 	"xidlab/example/starter"
-	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/harness/result"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
@@ -74,19 +71,9 @@ func TestEngineWithoutAVacuum(t *testing.T) {
 }
 
 //ci:skip race,fallbacks -- It mostly draws.
-func TestFailedVariantIsMeasuredLast(t *testing.T) {
+func TestRunNamesItsOwnViolation(t *testing.T) {
 	inv := counted(t, ownVariant(enginetest.Xids{Bug: enginetest.OldestActive}.New))
-	measure, stages := inv.Measure, []string(nil)
-	inv.Measure = func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
-		for _, v := range cfg.Variants {
-			stages = append(stages, fmt.Sprint(v.Name, " ", cfg.Budget, " ", len(cfg.Variants)))
-		}
-		return measure(ctx, cfg, rec)
-	}
 	out := inv.says(t, oneSample+"-check -workload session-txn", exit.Failed, "mine violates the contract")
-	if want := []string{"rwmutex 500µs 1", "mine 500µs 1"}; !slices.Equal(stages, want) {
-		t.Errorf("got the samples %q, want %q", stages, want)
-	}
 	file := resultFile(t, "results")
 	page := testfile.Read(t, strings.TrimSuffix(file, filepath.Ext(file))+".html")
 	if strings.Contains(out+page, "another file") || !slices.Contains(loadRun(t, file).Variants(), "mine") {

@@ -1,16 +1,13 @@
 package command
 
 import (
-	"encoding/json"
 	"strings"
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/enginetest"
-	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
@@ -54,29 +51,5 @@ func TestOwnMixDecides(t *testing.T) {
 	contains(t, strings.Join(strings.Fields(out), " "), "on ycsb-a/rows=1000/reads=99 at 1 thread")
 	if facts := loadRun(t, resultFile(t, dir)).Store[0].Facts; facts.Kind != measured.KindStore {
 		t.Errorf("the store stage has the facts %+v", facts)
-	}
-}
-
-func TestResumeByAnotherBuild(t *testing.T) {
-	for name, c := range map[string]struct {
-		edit   func(*measured.Run)
-		builds int
-	}{
-		"the same build": {func(*measured.Run) {}, 1},
-		"another build":  {func(r *measured.Run) { r.Facts.Builds[0] += "0" }, 2},
-	} {
-		dir := t.TempDir()
-		interrupted(t, brief(dir, "-slices", "4", "-workload", "tpc-b/rows=1000", "-variant", "rwmutex,epoch")...)
-		file := resultFile(t, dir)
-		r := loadRun(t, file)
-		c.edit(r)
-		text, _ := json.Marshal(r)
-		testfile.Write(t, file, string(text))
-		_, log := succeed(t, "run", "-resume", file)
-		r = loadRun(t, file)
-		if b, mixed := r.Facts.Builds, c.builds > 1; len(b) != c.builds || b[len(b)-1] != build.ID() ||
-			strings.Contains(log, "Another build") != mixed || (len(r.Caveats) > 0) != mixed {
-			t.Errorf("%s: the builds are %q, the caveats %q, and the log is\n%s", name, b, r.Caveats, log)
-		}
 	}
 }

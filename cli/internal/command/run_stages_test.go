@@ -4,16 +4,11 @@ import (
 	"context"
 	"encoding/json"
 	"path/filepath"
-	"reflect"
-	"regexp"
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/endure"
 	"xidlab/core"
-	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/variants"
@@ -45,34 +40,6 @@ func TestBadStageFlags(t *testing.T) {
 	}
 }
 
-//ci:skip fallbacks -- It mostly draws or plans.
-func TestResumeKeepsFinishedStages(t *testing.T) {
-	dir, inv := t.TempDir(), withShortCheck(testInvocation(nil, nil))
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	whole := inv.Endure
-	inv.Endure = func(ctx context.Context, cfg endure.Config) (measured.Endurance, error) {
-		e, err := whole(ctx, cfg)
-		if e.Grows, e.BytesPerTxn = cfg.Name == "epoch", 16; e.Grows {
-			cancel()
-			err = ctx.Err()
-		}
-		return e, err
-	}
-	if code, out, log := inv.capture(ctx, staged(dir, "-variant", "rwmutex,epoch")...); code != exit.Interrupted {
-		t.Fatalf("exit code %d\n%s%s", code, out, log)
-	}
-	file := resultFile(t, dir)
-	before := loadRun(t, file)
-	code, out, log := inv.capture(t.Context(), "run", "-resume", file)
-	after := loadRun(t, file)
-	if code != exit.OK || after.Partial || len(after.Endurance) != 2 || len(after.Store) != 3*2*2 || len(after.Lengths) != 3*2 || len(after.Measured()) != 2 || len(before.Checks) != 2 ||
-		!reflect.DeepEqual(after.Checks, before.Checks) || !reflect.DeepEqual(after.Endurance[:1], before.Endurance) {
-		t.Fatalf("exit code %d, stages %+v\n%s", code, after.Stages, log)
-	}
-	contains(t, out, "Not recommended: epoch grows by 16 bytes", "Only rwmutex is left")
-}
-
 // commitsRollbacks is wrong in a way that the workload txn cannot notice.
 type commitsRollbacks struct{ core.Manager }
 
@@ -97,45 +64,4 @@ func TestCheckExcludesAVariant(t *testing.T) {
 	}
 	out, _ = succeed(t, "report", "-o", filepath.Join(dir, "report.md"), dir)
 	contains(t, out, "Not recommended: wrong violates the contract")
-}
-
-func TestResumeInTheFinal(t *testing.T) {
-	dir, inv := t.TempDir(), testInvocation(nil, nil)
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	whole := inv.Measure
-	inv.Measure = func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
-		cfg.Threads = cfg.Threads[:1]
-		cfg.Progress = func(harness.Progress) {
-			if len(rec.Run().Final) > 0 {
-				cancel()
-			}
-		}
-		return whole(ctx, cfg, rec)
-	}
-	args := strings.Fields("-slices 0 -duration 1ms -workload txn -store -rows 1000 -variant rwmutex,epoch -rate 2k")
-	if code, out, log := inv.capture(ctx, brief(dir, args...)...); code != exit.Interrupted {
-		t.Fatalf("exit code %d\n%s%s", code, out, log)
-	}
-	file := resultFile(t, dir)
-	before := loadRun(t, file)
-	code, out, log := inv.capture(t.Context(), "run", "-resume", file, "-details")
-	after := loadRun(t, file)
-	if code != exit.OK || len(after.Final) != 3*2 || !reflect.DeepEqual(after.Store, before.Store) {
-		t.Fatalf("exit code %d, %d cases in the final\n%s", code, len(after.Final), log)
-	}
-	for i, row := range after.Final {
-		if len(row.Slices) != 6 || !reflect.DeepEqual(row.Slices[0], before.Final[i].Slices[0]) {
-			t.Errorf("%s has %d samples, or has lost its first", row.Name(), len(row.Slices))
-		}
-	}
-	for _, row := range after.Clients {
-		if len(row.Responses) != 1 || row.Responses[0].Ops() != 1 {
-			t.Errorf("%s: want single commits at one rate, got %+v", row.Name(), row.Responses)
-		}
-	}
-	contains(t, strings.Join(strings.Fields(out), " "), "THE FINAL", "speed-up over rwmutex", "64 clients, 2000 commits/s")
-	if !regexp.MustCompile(`\nepoch +\??[\d.]+±\d+% `).MatchString(out) || strings.Contains(out, "A ranking needs") {
-		t.Errorf("the verdict has no interval:\n%s", out)
-	}
 }

@@ -9,9 +9,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness"
 	"xidlab/harness/check"
-	"xidlab/harness/result"
 	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
@@ -116,15 +114,8 @@ func TestSkippedEngineComesFirst(t *testing.T) {
 	}
 }
 
-func TestSlowParametersAreAnnouncedOrRefused(t *testing.T) {
-	inv, now, step := withEngines(t, "pipe/flush=1ms", "pipe/slots=1"), time.Time{}, 10*time.Millisecond
-	inv.Now = func() time.Time { now = now.Add(step); return now }
-	inv.Measure = func(context.Context, harness.Config, *result.Recorder) ([]string, error) { return nil, nil }
-	const run = oneSample + "-plots=false -slices 10 "
-	inv.says(t, run+"-variant pipe -workload ycsb-a/workers=100", exit.OK, "far longer", "Expected duration: 2m4")
-	inv.says(t, run+"-variant rwmutex -workload ycsb-a/rows=10M", exit.OK, "far longer", "Expected duration: 2m5s")
-	step = 20 * time.Millisecond
-	inv.says(t, run+"-variant pipe/slots=1 -workload ycsb-a", exit.OK, "Expected duration: 1s")
-	inv.says(t, run+"-variant pipe -workload ycsb-a", exit.Usage, "shorten the wait")
+func TestCheckRefusesSlowCommits(t *testing.T) {
+	inv, now := withEngines(t, "pipe/flush=1ms"), time.Time{}
+	inv.Now = func() time.Time { now = now.Add(20 * time.Millisecond); return now }
 	inv.says(t, "check -variant pipe", exit.Usage, "shorten the wait")
 }

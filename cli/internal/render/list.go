@@ -5,18 +5,17 @@ import (
 	"io"
 	"slices"
 
-	"xidlab/harness"
-	"xidlab/harness/measure/oltp"
 	"xidlab/harness/measure/workloads"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
+	"xidlab/variants"
 )
 
 // List writes the variants and workloads.
-func List(out io.Writer, variants []harness.Variant) error {
+func List(out io.Writer, all []variants.Variant) error {
 	w := format.Columns(out)
 	fmt.Fprintf(w, "VARIANTS\n")
-	for _, v := range variants {
+	for _, v := range all {
 		fmt.Fprintf(w, "  %s\t%s\n", v.Name, v.Summary)
 	}
 	heading := ""
@@ -36,23 +35,23 @@ func List(out io.Writer, variants []harness.Variant) error {
 }
 
 // Parameters writes those of some built-in variants and of the store's workloads.
-func Parameters(out io.Writer, variants []string, procs int) error {
+func Parameters(out io.Writer, own []string, procs int) error {
 	w := format.Columns(out)
 	heading := "\nPARAMETERS OF VARIANTS, as in -variant NAME/KEY=VALUE/KEY=VALUE\n"
-	for _, v := range variants {
+	for _, v := range own {
 		for _, s := range parameter.OfVariant(v, procs) {
 			fmt.Fprintf(w, "%s  %s/%s\tdefault %s\t%s\t%s\n",
 				heading, v, s.Key, s.Kind.Format(s.Default), s.Range(), s.About+s.Note)
 			heading = ""
 		}
 	}
+	names, specs := workloads.StoreParameters()
 	fmt.Fprintf(w, "\nPARAMETERS OF %s, as in -workload ycsb-a/reads=80/skew=0.5\n",
-		format.List(workloads.StoreNames(), "and"))
-	loads := oltp.Presets()
-	for i, s := range loads[0].Parameters() {
+		format.List(names, "and"))
+	for i, s := range specs[0] {
 		var defaults []string
-		for _, l := range loads {
-			defaults = append(defaults, s.Kind.Format(l.Parameters()[i].Default))
+		for _, of := range specs {
+			defaults = append(defaults, s.Kind.Format(of[i].Default))
 		}
 		if s.Key == "workers" {
 			defaults = []string{"as -threads"}

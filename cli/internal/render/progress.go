@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness"
 	"xidlab/internal/format"
 )
 
@@ -38,32 +37,38 @@ func NewProgress(w io.Writer) *Progress {
 	return p
 }
 
-// Show displays the progress of a measurement. It can be used as [harness.Config.Progress].
-func (p *Progress) Show(at harness.Progress) {
+// show displays how many of all steps are done.
+func (p *Progress) show(done, total int, left time.Duration, what string) {
 	now := time.Now()
 	if p.columns > 0 {
 		if now.Sub(p.shown) < 100*time.Millisecond {
 			return
 		}
 		p.shown = now
-		p.Say(fmt.Sprintf("%3d%%  %s left  %s", 100*at.Done/at.Total, at.Left.Round(time.Second), at.Row))
+		p.Say(fmt.Sprintf("%3d%%  %s left  %s", 100*done/total, left.Round(time.Second), what))
 		return
 	}
-	if tenth := 10 * at.Done / at.Total; tenth > p.tenth {
+	if tenth := 10 * done / total; tenth > p.tenth {
 		p.tenth = tenth
-		fmt.Fprintf(p.w, "%3d%% of %d after %s, about %s left\n", 10*tenth, at.Total, now.Sub(p.began).Round(time.Second), at.Left.Round(time.Second))
+		fmt.Fprintf(p.w, "%3d%% of %d after %s, about %s left\n", 10*tenth, total, now.Sub(p.began).Round(time.Second), left.Round(time.Second))
 	}
 }
 
-// Stage announces a stage of xbench run.
-func (p *Progress) Stage(what string) { fmt.Fprintln(p.w, what) }
+// Stage announces a stage, and starts the clock again.
+func (p *Progress) Stage(what string) {
+	fmt.Fprintln(p, what)
+	*p = *NewProgress(p.w)
+}
 
-// Run is like Show, but for xbench run. If the output is not a terminal, it writes one line, halfway.
-func (p *Progress) Run(at harness.Progress) {
+// Write erases the progress line, and writes text in its place.
+func (p *Progress) Write(text []byte) (int, error) { return p.Above(p.w).Write(text) }
+
+// Samples shows how many samples of a stage are taken. If the output is not a terminal, it writes one line, halfway.
+func (p *Progress) Samples(done, total int, left time.Duration, what string) {
 	if p.columns > 0 {
-		p.Show(at)
-	} else if p.quarters == 0 && 2*at.Done >= at.Total {
-		fmt.Fprintf(p.w, "  50%% after %s, about %s left\n", time.Since(p.began).Round(time.Second), at.Left.Round(time.Second))
+		p.show(done, total, left, what)
+	} else if p.quarters == 0 && 2*done >= total {
+		fmt.Fprintf(p.w, "  50%% after %s, about %s left\n", time.Since(p.began).Round(time.Second), left.Round(time.Second))
 		p.quarters = 2
 	}
 }
@@ -73,7 +78,7 @@ func (p *Progress) Run(at harness.Progress) {
 func (p *Progress) Part(i, n int, budget time.Duration) func(done float64, what string) {
 	return func(done float64, what string) {
 		if done += float64(i); p.columns > 0 {
-			p.Show(harness.Progress{Done: int(1000 * done), Total: 1000 * n, Left: time.Duration((float64(n) - done) * float64(budget)), Row: what})
+			p.show(int(1000*done), 1000*n, time.Duration((float64(n)-done)*float64(budget)), what)
 		}
 	}
 }
@@ -150,7 +155,7 @@ func (p *Progress) Import(now time.Time, stage string, done, total int64) {
 // Count shows that another job has ended; total is the number of all jobs.
 func (p *Progress) Count(total int, name string) {
 	p.done++
-	p.Show(harness.Progress{Done: p.done, Total: total, Row: name, Left: time.Since(p.began) / time.Duration(p.done) * time.Duration(total-p.done)})
+	p.show(p.done, total, time.Since(p.began)/time.Duration(p.done)*time.Duration(total-p.done), name)
 }
 
 // Bar shows the share of the work that is done: as a bar on a terminal, elsewhere in a

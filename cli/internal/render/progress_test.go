@@ -6,14 +6,12 @@ import (
 	"testing"
 	"time"
 	"unicode/utf8"
-
-	"xidlab/harness"
 )
 
 func TestProgressFitsTheTerminal(t *testing.T) {
 	var out bytes.Buffer
 	p := &Progress{w: &out, columns: 40}
-	p.Show(harness.Progress{Done: 1, Total: 2, Left: time.Minute, Row: strings.Repeat("long/", 20)})
+	p.show(1, 2, time.Minute, strings.Repeat("long/", 20))
 	p.Clear()
 	for _, line := range strings.Split(out.String(), "\r") {
 		if n := utf8.RuneCountInString(line); n >= 40 {

@@ -110,16 +110,16 @@ func (l *Load) Summary() string {
 // Unit is what the workload counts. Aborted transactions do not count.
 func (l *Load) Unit() string { return "commit" }
 
-// LongSamples asks package harness for samples that span several vacuums.
+// LongSamples asks package sample for samples that span several vacuums.
 func (l *Load) LongSamples() {}
 
-// FixedWorkers tells package harness the number of workers that the name gives, or 0.
+// FixedWorkers tells package sample the number of workers that the name gives, or 0.
 func (l *Load) FixedWorkers() int { return l.workers }
 
-// Hold tells package harness for how long one reader should stay open, or 0. The reader lasts as long as a run.
+// Hold tells package sample for how long one reader should stay open, or 0. The reader lasts as long as a run.
 func (l *Load) Hold() time.Duration { return l.hold }
 
-// Work tells package harness the CPU time that is added to each transaction.
+// Work tells package sample the CPU time that is added to each transaction.
 func (l *Load) Work() time.Duration { return l.work }
 
 // roundsPerOperation spreads the work of a transaction over its operations.

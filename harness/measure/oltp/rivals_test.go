@@ -18,7 +18,7 @@ import (
 	"xidlab/internal/stats"
 )
 
-var rivals = flag.String("rivals", "epoch,hekaton,epoch@9177428",
+var rivals = flag.String("rivals", "epoch,hekaton",
 	"BenchmarkRivals compares the first of these with the others, `VARIANT[@COMMIT],...`; free is an unsafe upper bound")
 
 // BenchmarkRivals reports throughput ratios in the scorecard's six cases of the store. An iteration takes one
@@ -103,16 +103,20 @@ func command(b *testing.B, name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// build compiles the program in the folder source in a commit, or in the working tree if that is "".
+// build compiles the program in the folder source. With a commit, it compiles that commit's own program, wherever the
+// package lies there.
 func build(b *testing.B, source, commit string, flags ...string) (binary string) {
 	binary = filepath.Join(b.TempDir(), "sampler.exe")
 	if commit != "" {
 		clone := b.TempDir()
 		must(b, command(b, "git", "clone", "--quiet", "--shared", "--no-checkout", "../../..", clone).Run())
 		must(b, command(b, "git", "-C", clone, "reset", "--quiet", "--hard", commit).Run())
-		must(b, os.CopyFS(filepath.Join(clone, "sampler"), os.DirFS(source)))
-		source = filepath.Join(clone, "sampler")
-		must(b, os.RemoveAll(filepath.Join(source, "current.go")))
+		own, err := command(b, "git", "-C", clone, "ls-files", "*/"+source+"/main.go").Output()
+		must(b, err)
+		if len(own) == 0 {
+			b.Fatalf("%s has no %s: choose 5779202a or a later commit", commit, source)
+		}
+		source = filepath.Join(clone, filepath.Dir(string(own)))
 	}
 	must(b, command(b, "go", append([]string{"build", "-C", source, "-trimpath", "-o", binary}, flags...)...).Run())
 	return binary

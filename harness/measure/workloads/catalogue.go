@@ -39,37 +39,37 @@ type Entry struct {
 	Load          workload.Load // nil for BuiltinTrace, which depends on -pace, and for those of the gate alone
 	Kind          measured.Kind
 	Scorecard     bool // it is no default workload, but the default run adds it for the scorecard
-	*Group
+	*group
 }
 
-// A Group has what some entries share.
-type Group struct {
+// A group has what some entries share.
+type group struct {
 	Heading string // in xbench list
-	Default bool   // run and check use it unless the user names workloads
-	Only    Command
-	// Refusals has the cause and the remedy for each command that cannot use the workloads. If Only is set, its
+	usual   bool   // run and check use it unless the user names workloads
+	only    Command
+	// refusals has the cause and the remedy for each command that cannot use the workloads. If only is set, its
 	// text is that for all other commands.
-	Refusals map[Command]string
+	refusals map[Command]string
 }
 
 const notGated = "is not among the gate's benchmarks: " +
 	"measure it with xbench run at both commits, and use xbench compare"
 
 var (
-	defaults = &Group{Heading: "WORKLOADS", Default: true}
-	store    = &Group{Heading: defaults.Heading, Refusals: map[Command]string{
+	defaults = &group{Heading: "WORKLOADS", usual: true}
+	store    = &group{Heading: defaults.Heading, refusals: map[Command]string{
 		Check: "runs on the store: xbench run checks its sums, and check -isolation checks the store if you leave out -workload",
 		Predict: "starts goroutines, which predict cannot simulate: measure it with xbench run, " +
 			"or predict " + Guarded + "/work=20us with your transaction's time",
 	}}
-	operations = &Group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; " +
+	operations = &group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; " +
 		"old-rows and those below it also by default"}
-	levels = &Group{Refusals: map[Command]string{Gate: notGated},
+	levels = &group{refusals: map[Command]string{Gate: notGated},
 		Heading: "ON AN MVCC STORE, run only when named; -workload ssi (serializable snapshot isolation) selects all"}
-	scripts = &Group{Heading: "ONLY FOR xbench check", Default: true, Only: Check,
-		Refusals: map[Command]string{Check: "makes random calls for the history checker: give it to xbench check"}}
-	gateOnly = &Group{Heading: "ONLY FOR xbench gate", Only: Gate,
-		Refusals: map[Command]string{Gate: "exists only as a Go benchmark: give it to xbench gate"}}
+	scripts = &group{Heading: "ONLY FOR xbench check", usual: true, only: Check,
+		refusals: map[Command]string{Check: "makes random calls for the history checker: give it to xbench check"}}
+	gateOnly = &group{Heading: "ONLY FOR xbench gate", only: Gate,
+		refusals: map[Command]string{Gate: "exists only as a Go benchmark: give it to xbench gate"}}
 )
 
 // scorecard has the single operations that the scorecard uses, and their kinds.
@@ -90,16 +90,16 @@ func (e Entry) HasCurve() bool { return slices.Contains(curves, e.Name) }
 // All returns the catalogue, in the order of xbench list.
 func All() (all []Entry) {
 	all = add(all, defaults, workload.All()...)
-	all = append(all, Entry{Name: BuiltinTrace, Kind: measured.KindTrace, Group: defaults,
+	all = append(all, Entry{Name: BuiltinTrace, Kind: measured.KindTrace, group: defaults,
 		Summary: "replay of a PostgreSQL log: pgbench at several isolation levels, " +
 			"with savepoints and a long-running reader"})
 	all = add(all, store, oltp.Presets()...)
 	all = add(all, operations, workload.Operations()...)
 	all = add(all, levels, workload.Stored()...)
 	all = add(all, scripts, check.Scripts()...)
-	return append(all, Entry{Name: StalledVacuum, Kind: measured.KindCalls, Group: gateOnly,
+	return append(all, Entry{Name: StalledVacuum, Kind: measured.KindCalls, group: gateOnly,
 		Summary: "memory that a transaction leaves behind while the vacuum is stalled"},
-		Entry{Name: SessionRollback, Kind: measured.KindSessions, Group: gateOnly,
+		Entry{Name: SessionRollback, Kind: measured.KindSessions, group: gateOnly,
 			Summary: "aborting transactions through each worker's own session: Begin, Rollback"})
 }
 
@@ -108,7 +108,7 @@ type summarized interface {
 	Summary() string
 }
 
-func add[L summarized](all []Entry, g *Group, loads ...L) []Entry {
+func add[L summarized](all []Entry, g *group, loads ...L) []Entry {
 	for _, l := range loads {
 		all = append(all, Entry{l.Name(), l.Summary(), l, Facts(l).Kind, scorecard[l.Name()] != "", g})
 	}
@@ -130,11 +130,11 @@ func Facts(l workload.Load) measured.RowFacts {
 }
 
 // Refusal says why a command cannot use the workloads, and what to do instead. It is "" if the command can.
-func (g *Group) Refusal(by Command) string {
-	if g.Only == by {
+func (g *group) Refusal(by Command) string {
+	if g.only == by {
 		return ""
 	}
-	return g.Refusals[cmp.Or(g.Only, by)]
+	return g.refusals[cmp.Or(g.only, by)]
 }
 
 // Names returns those of the entries that keep selects.
@@ -147,12 +147,12 @@ func Names(keep func(Entry) bool) (names []string) {
 	return names
 }
 
-// StoreNames returns those of the workloads that take the parameters of the store.
-func StoreNames() (names []string) {
+// StoreParameters returns the workloads that take the parameters of the store, and those parameters for each.
+func StoreParameters() (names []string, specs [][]parameter.Spec) {
 	for _, l := range oltp.Presets() {
-		names = append(names, parameter.Base(l.Name()))
+		names, specs = append(names, parameter.Base(l.Name())), append(specs, l.Parameters())
 	}
-	return names
+	return names, specs
 }
 
 // NeedsPlainCalls reports whether the gate cannot run e on a variant with only sessions.

@@ -17,7 +17,7 @@ import (
 // A name selects one workload, a workload with parameters, or a family such as "txn-snapshot".
 func Choose(by Command, names []string) (chosen []Entry, err error) {
 	if len(names) == 0 {
-		return slices.DeleteFunc(All(), func(e Entry) bool { return !e.Default || e.Refusal(by) != "" }), nil
+		return slices.DeleteFunc(All(), func(e Entry) bool { return !e.usual || e.Refusal(by) != "" }), nil
 	}
 	if names, err = parameter.Expand(names, Names(func(Entry) bool { return true })); err != nil {
 		return nil, fmt.Errorf("workload %w", err)
@@ -71,7 +71,7 @@ func find(by Command, name string) ([]Entry, error) {
 		}
 	}
 	if l, err := oltp.Find(name); err != nil && store.Refusal(by) != "" {
-		return []Entry{{Group: store}}, nil // correct parameters would not help
+		return []Entry{{group: store}}, nil // correct parameters would not help
 	} else if err != nil {
 		return nil, err
 	} else if l != nil {
@@ -93,6 +93,7 @@ func find(by Command, name string) ([]Entry, error) {
 	if found := slices.DeleteFunc(All(), other); len(found) > 0 {
 		return found, nil
 	}
+	storeNames, _ := StoreParameters()
 	family, keys := Names(func(e Entry) bool { return parameter.Base(e.Name) == base }), parameter.Keys(name)
 	switch idle := base == "txn-snapshot" && slices.Equal(keys, []string{"active"}); {
 	case idle && by == Gate:
@@ -103,13 +104,13 @@ func find(by Command, name string) ([]Entry, error) {
 		return add(nil, defaults, mixes...), err
 	case len(keys) > 0 && len(family) > 0:
 		return nil, fmt.Errorf("unknown workload %q: choose %s; only %s take the parameters of the store",
-			name, format.List(family, "or"), format.List(StoreNames(), "and"))
+			name, format.List(family, "or"), format.List(storeNames, "and"))
 	case len(keys) > 0:
 		name = base
 	}
 	known := Names(func(e Entry) bool { return e.Kind != measured.KindStore && e.Refusal(by) == "" })
 	if store.Refusal(by) == "" {
-		known = append(known, StoreNames()...)
+		known = append(known, storeNames...)
 	}
 	return nil, format.CheckName("workload", name, known)
 }

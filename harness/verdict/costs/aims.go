@@ -156,7 +156,7 @@ func Threads(cpus int) []int {
 }
 
 // Wanted reports whether the cost table needs the benchmark case. It is meant for Config.Wanted of
-// package harness.
+// package measure.
 func Wanted(variant, load string, _ int) bool {
 	return slices.ContainsFunc(aimsOf(variant), func(l aim) bool { return l.load == load })
 }

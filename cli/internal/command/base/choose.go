@@ -7,6 +7,7 @@ import (
 
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/internal/format"
+	"xidlab/internal/host"
 	"xidlab/internal/pin"
 )
 
@@ -31,8 +32,7 @@ func ChosenCPUs(list string, top pin.Topology) ([]int, error) {
 	return slices.DeleteFunc(order, func(id int) bool { return !slices.Contains(ids, id) }), nil
 }
 
-// ChosenThreads returns the numbers of the list, ascending; by default 1 to n,
-// only the powers of two of which, and n, if n is large.
+// ChosenThreads returns the numbers of the list, ascending, or the defaults for n CPUs.
 func ChosenThreads(list string, n int) (threads []int, err error) {
 	for _, s := range flagset.Split(list) {
 		t, err := strconv.Atoi(s)
@@ -42,12 +42,7 @@ func ChosenThreads(list string, n int) (threads []int, err error) {
 		threads = append(threads, t)
 	}
 	if list == "" {
-		for t := 1; t < n; t++ {
-			if n <= 4 || t&(t-1) == 0 {
-				threads = append(threads, t)
-			}
-		}
-		threads = append(threads, n)
+		return host.Threads(n), nil
 	}
 	slices.Sort(threads)
 	return slices.Compact(threads), nil

@@ -10,6 +10,7 @@ import (
 	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
+	"xidlab/internal/host"
 )
 
 // SaveFlag defines -save, which has one meaning in all commands.
@@ -42,7 +43,7 @@ func NewSaver(inv *Invocation, dir, kind string) (*Saver, error) {
 
 // ThisMachine returns the environment as runs have it, so that one machine has one
 // folder.
-func (inv *Invocation) ThisMachine() evidence.Env { return EnvOf(inv.Topology(), inv.Clock()) }
+func (inv *Invocation) ThisMachine() evidence.Env { return host.ReadEnv(inv.Topology(), inv.Clock()) }
 
 // Save writes the file, to which fill adds what its kind is about. It is partial if
 // something is missing.

@@ -10,6 +10,7 @@ import (
 	"xidlab/cli/internal/render"
 	"xidlab/harness/predict"
 	"xidlab/internal/build"
+	"xidlab/internal/inspect"
 	"xidlab/internal/machine/job"
 	"xidlab/variants"
 )
@@ -64,7 +65,7 @@ func (f *SimulatorFlags) choose(ctx context.Context, inv *Invocation, m *build.M
 	compiledIn := slices.DeleteFunc(slices.Clone(inv.Variants), BuiltIn)
 	inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool { return !BuiltIn(v) })
 	if f.Variant == "" && !f.Work { // the waits of pipeline are slow to simulate, so it must be named
-		inv.Variants = slices.DeleteFunc(inv.Variants, HasTimestamps)
+		inv.Variants = slices.DeleteFunc(inv.Variants, inspect.HasTimestamps)
 	}
 	designs, err := inv.AddDesigns(ctx, m, requests, true)
 	if err != nil {

@@ -8,15 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/core"
-	"xidlab/harness"
-	"xidlab/harness/workload"
-	"xidlab/internal/calllog"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/inspect"
-	"xidlab/internal/lifecycle"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/variants"
@@ -106,30 +101,6 @@ func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
 	return chosen, err
 }
 
-// HasTimestamps reports whether v is an engine with commit timestamps and no xids.
-func HasTimestamps(v variants.Variant) bool {
-	e := EngineOf(v)
-	return e != nil && !e.HasXids()
-}
-
-// EngineOf returns the engine that v adapts, or nil.
-func EngineOf(v variants.Variant) *calllog.Engine {
-	if v.New == nil {
-		return nil
-	}
-	return lifecycle.Ask(v.New, calllog.Of)
-}
-
-// SessionsOnly reports whether v has no plain calls. It is false for a design of -with that is not compiled in.
-func SessionsOnly(v variants.Variant) bool {
-	return v.New != nil && lifecycle.Ask(v.New, workload.NeedPlainCalls) != nil
-}
-
-// OneWriter reports whether v has room for only one open transaction.
-func OneWriter(v variants.Variant) bool {
-	return v.New != nil && lifecycle.Ask(v.New, core.MaxOpen) == 1
-}
-
 // DesignsOf describes variants for result files.
 func DesignsOf(list []variants.Variant) (designs evidence.Designs) {
 	for _, v := range list {
@@ -154,14 +125,6 @@ func (inv *Invocation) LabelModels(variant, mutant string) {
 	for _, sentence := range DesignsOf(inv.Known()).Notes(names) {
 		fmt.Fprint(inv.Out, format.Paragraph("", 2, sentence))
 	}
-}
-
-// Measured converts variants for package harness.
-func Measured(list []variants.Variant) (converted []harness.Variant) {
-	for _, v := range list {
-		converted = append(converted, harness.Variant{Name: v.Name, Summary: v.Summary, New: v.New})
-	}
-	return converted
 }
 
 func (inv *Invocation) Has(variant string) bool { return HasVariant(inv.Known(), variant) }

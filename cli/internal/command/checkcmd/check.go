@@ -16,6 +16,7 @@ import (
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/inspect"
 	"xidlab/variants"
 )
 
@@ -252,7 +253,7 @@ func checkSubjects(inv *base.Invocation, f *checkFlags) (subjects []variants.Var
 	if f.mutant == "" {
 		subjects, err = inv.ChosenVariants(f.variant)
 		for _, v := range subjects {
-			if _, err := inv.CommitWait(v); err != nil {
+			if _, err := inspect.CommitWait(v, inv.Now); err != nil {
 				return nil, nil, err
 			}
 		}

@@ -99,7 +99,7 @@ func enterLimits(inv *base.Invocation, list string) (top pin.Topology, leave fun
 	if procs < len(cpus) {
 		inv.Note(fmt.Sprintf("the cgroup has %s, so the default threads are those for %d CPUs", limits.Quota(), procs))
 	}
-	top, leave = inv.Enter(top, cpus, procs)
+	top, leave = inv.Enter(top, cpus, procs, inv.Note)
 	return top, leave, nil
 }
 

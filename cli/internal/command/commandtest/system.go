@@ -3,74 +3,36 @@ package commandtest
 import (
 	"context"
 	"runtime"
-	"sync/atomic"
 	"time"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/endure"
-	"xidlab/cli/internal/limits"
-	"xidlab/harness"
+	"xidlab/cli/internal/predict"
 	"xidlab/harness/check"
 	"xidlab/harness/check/survey"
 	"xidlab/harness/gate"
+	"xidlab/harness/measure"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/predict"
 	"xidlab/harness/predict/profile"
-	"xidlab/harness/result"
 	"xidlab/internal/evidence"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
-	"xidlab/internal/measured"
-	"xidlab/internal/pin"
+	"xidlab/internal/test/hosttest"
 	"xidlab/internal/test/testsize"
 )
-
-// A StepClock advances by 250 µs on every read, so a slice is a fixed number of steps.
-type StepClock struct{ ns atomic.Int64 }
-
-func (*StepClock) Name() string { return "monotonic" }
-
-func (c *StepClock) Now() int64 { return c.ns.Add(250_000) }
-
-func (*StepClock) Nanoseconds(ticks int64) float64 { return float64(ticks) }
-
-func (*StepClock) Overhead() int64 { return 0 }
 
 // System is a machine with two CPUs on which the real runs end by count. They
 // call midway once they have done some work; a test can interrupt them there.
 func System(midway func(context.Context)) base.System {
 	host := base.RealSystem()
 	return base.System{
-		Topology: func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{ID: 0}, {ID: 1, Core: 1}}} },
-		Limits:   func() limits.Limits { return limits.Limits{} },
-		Confine:  func([]int) (func(), error) { return func() {}, nil },
-		TryPins:  func([]int) error { return nil },
-		Clock:    func() pin.Clock { return new(StepClock) },
-		Now:      func() time.Time { return time.Time{} },
-		Sleep:    func(time.Duration) {},
-
+		Machine:       hosttest.Machine(2, 1),
 		HardwareClock: func() error { return nil },
 
-		Measure: func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
-			cfg.CheckPinning = false // its result depends on the kernel's scheduler
-			show := cfg.Progress
-			cfg.Progress = func(at harness.Progress) {
-				show(at)
-				if at.Done == at.Total/2 {
-					midway(ctx)
-				}
-			}
-			// Quick runs use one P. Each sample forces collections, and with two Ps runtime.GC
-			// spins whenever the kernel has descheduled the sweeper.
-			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(testsize.Pick(1, 2)))
-			return host.Measure(ctx, cfg, rec)
-		},
-		WatchLoad: func() func() bool { return func() bool { return false } },
-		Endure: func(ctx context.Context, cfg endure.Config) (measured.Endurance, error) {
-			midway(ctx)
-			cfg.CPUTime = nil // it depends on the load
-			return host.Endure(ctx, cfg)
+		Measure: func(ctx context.Context, cfg measure.Config) (*measure.Report, error) {
+			cfg.Display = halfway{cfg.Display, func() { midway(ctx) }}
+			return host.Measure(ctx, cfg)
 		},
 		Simulator: formulaSimulator(midway),
 		Published: publishedTrials,
@@ -104,6 +66,21 @@ func System(midway func(context.Context)) base.System {
 			}
 			return host.Gate(ctx, cfg)
 		},
+	}
+}
+
+// halfway calls midway in the middle of each stage of samples.
+type halfway struct {
+	measure.Display
+	midway func()
+}
+
+func (h halfway) Samples(done, total int, left time.Duration, next string) {
+	// Quick runs use one P, until the run restores the setting. Each sample forces collections, and with two Ps
+	// runtime.GC spins whenever the kernel has descheduled the sweeper.
+	runtime.GOMAXPROCS(testsize.Pick(1, 2))
+	if h.Display.Samples(done, total, left, next); done == total/2 {
+		h.midway()
 	}
 }
 

@@ -8,13 +8,14 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/host"
 	"xidlab/internal/pin"
 )
 
 // pin returns the CPUs for benchmarks of up to most threads, with the fastest last. Its notes say where the quota or a
 // hybrid processor affects them.
 func (f *gateFlags) pin(inv *base.Invocation, top pin.Topology, most int) (cpus []int, notes []string, err error) {
-	groups, l := base.ByCoreType(top, top.Order()), inv.Limits()
+	groups, l := host.ByCoreType(top, top.Order()), inv.Limits()
 	if f.pinned != flagset.PinnedFalse {
 		if err := inv.TryPins(top.Order()); err == nil {
 			for _, group := range slices.Backward(groups) {

@@ -6,16 +6,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"runtime"
-	"time"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/render"
-	"xidlab/harness/fitness"
+	"xidlab/harness/measure"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
+	"xidlab/internal/host"
 	"xidlab/internal/measured"
 )
 
@@ -40,7 +39,7 @@ func Command(inv *base.Invocation) *flagset.Command {
 				}
 			}
 			procs := inv.Limits().Threads(len(inv.Topology().Order())) // as in a run, for the default number of shards
-			return cmp.Or(render.List(inv.Out, base.Measured(all)),
+			return cmp.Or(render.List(inv.Out, all),
 				render.Parameters(inv.Out, own, procs))
 		}),
 	}
@@ -62,37 +61,30 @@ EXIT CODES
   4    -check found a problem that makes measurements unreliable`,
 		FlagSet: fs,
 		Exec: flagset.NoArguments(func(context.Context) error {
-			top := inv.Topology()
-			pinErr := inv.TryPins(top.Order())
-			clock := inv.Clock()
-			e := base.EnvOf(top, clock)
 			if *check {
-				return checkFitness(inv, fitness.Machine{
-					Root: os.DirFS("/"), Env: e, Topology: top, PinErr: pinErr, Pause: func() { inv.Sleep(time.Second) },
-				}, *asJSON)
+				return checkFitness(inv, *asJSON)
 			}
 			if *asJSON {
 				return exit.UsageError(errors.New("-json requires -check"))
 			}
-			limits, order := inv.Limits(), top.Order()
-			return render.Env(inv.Out, e, order, limits.Threads(len(order)), limits.Memory, pinErr, clock)
+			top, limits := inv.Topology(), inv.Limits()
+			order := top.Order()
+			pinErr, clock := inv.TryPins(order), inv.Clock()
+			return render.Env(inv.Out, host.ReadEnv(top, clock), order, limits.Threads(len(order)), limits.Memory, pinErr, clock)
 		}),
 	}
 }
 
 // checkFitness writes how fit the machine is. Its error says that it is not.
-func checkFitness(inv *base.Invocation, m fitness.Machine, asJSON bool) error {
-	list := fitness.Check(m)
+func checkFitness(inv *base.Invocation, asJSON bool) error {
+	list := measure.Fitness(inv.Machine)
 	var err error
 	if asJSON {
 		err = inv.JsonEncoder().Encode(list)
 	} else {
-		err = fitness.Write(inv.Out, list)
+		err = list.Write(inv.Out)
 	}
-	if n := fitness.Count(list, fitness.Wrong); err == nil && n > 0 {
-		err = fmt.Errorf("%d of %d checks found a problem that makes measurements unreliable", n, len(list))
-	}
-	if err != nil {
+	if err := cmp.Or(err, list.Err()); err != nil {
 		return exit.EnvironmentError(err)
 	}
 	return nil

@@ -5,23 +5,11 @@ import (
 	"errors"
 	"slices"
 	"strings"
-	"time"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/harness"
 	"xidlab/harness/verdict/costs"
-)
-
-// What xbench run -costs takes. A verdict takes five undisturbed slices of each
-// row; on a machine that others use too, many more must be measured for that, and
-// short ones, so that some are undisturbed.
-const (
-	costsDuration      = 150 * time.Second
-	quickCostsDuration = 20 * time.Second
-
-	costsSlices      = 50
-	quickCostsSlices = 10
+	"xidlab/variants"
 )
 
 // costsAlone reports flags that say what -costs says itself.
@@ -48,26 +36,13 @@ func costVariants(inv *base.Invocation, f *runFlags) string {
 	return cmp.Or(f.variant, strings.Join(names, ","))
 }
 
-// measureCosts is what -costs decides itself.
-func measureCosts(f *runFlags, cfg *harness.Config) {
-	cfg.Threads = costs.Threads(len(cfg.CPUs))
-	cfg.Wanted, cfg.Untimed = costs.Wanted, true
-	cfg.ReadReferences = true
-	if cfg.Slices == 0 {
-		cfg.Slices = costsSlices
-		if f.quick {
-			cfg.Slices = quickCostsSlices
-		}
-	}
-}
-
 // judgedVariants returns the variants that were named, or all that there are aims for,
 // in the build or not. If the build has none of those, it returns what is measured.
-func judgedVariants(inv *base.Invocation, f *runFlags, cfg *harness.Config) []string {
+func judgedVariants(inv *base.Invocation, f *runFlags, chosen []variants.Variant) []string {
 	names := costs.Variants()
 	if f.variant != "" || !slices.ContainsFunc(names, inv.Has) {
 		names = nil
-		for _, v := range cfg.Variants {
+		for _, v := range chosen {
 			names = append(names, v.Name)
 		}
 	}

@@ -11,85 +11,76 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/measure"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/harness/verdict/costs"
 	"xidlab/internal/measured"
 )
 
-// runFlags are the flags of xbench run, as typed. Only [configure] and its helpers read them.
+// runFlags are the flags of xbench run. Those that need no parsing are in cfg.
 type runFlags struct {
 	set  *flag.FlagSet
+	cfg  measure.Config
 	with base.WithFlag
-	stageFlags
 
-	quick, json, costs, explain, details, plots   bool
-	variant, workload, trace, pace, threads, cpus string
-	rate, resume, baseline                        string
-	duration                                      time.Duration
-	slices                                        int
-	seed                                          uint64
-	out, gc                                       string
-	pinned                                        flagset.Pinned
+	json, details, plots, check                bool
+	variant, workload, threads, cpus, rate, gc string
+	resume, baseline                           string
+	pinned                                     flagset.Pinned
 }
+
+const leastEndurance, mostEndurance = 100 * time.Millisecond, 1000 * time.Hour
 
 // newRunFlags returns the flags of xbench run, and their set.
 func newRunFlags() (*runFlags, *flag.FlagSet) {
 	fs := flagset.New("run")
 	f := &runFlags{set: fs}
 	f.with.Define(fs)
-	f.stageFlags.define(fs)
+	duration, endure, goroutines, rows := measure.Defaults()
 	fs.StringVar(&f.resume, "resume", "", "continue the interrupted run in `FILE` with its original flags")
-	fs.BoolVar(&f.quick, "quick", false, "a first look: short stages, few samples and a smaller store;\n"+
+	fs.BoolVar(&f.cfg.Quick, "quick", false, "a first look: short stages, few samples and a smaller store;\n"+
 		"\tthe microbenchmarks run only pinned and with the Go GC off")
 	fs.BoolVar(&f.details, "details", false, "also print the whole scorecard, and every workload, mode and metric")
-	fs.BoolVar(&f.costs, "costs", false, "check single operations of "+strings.Join(costs.Variants(), ", ")+"\n\tagainst their performance targets; -variant shows others")
-	fs.BoolVar(&f.explain, "explain", false, "record and print the variants' internal counters, such as retries")
+	fs.BoolVar(&f.cfg.Costs, "costs", false, "check single operations of "+strings.Join(costs.Variants(), ", ")+"\n\tagainst their performance targets; -variant shows others")
+	fs.BoolVar(&f.cfg.Explain, "explain", false, "record and print the variants' internal counters, such as retries")
 	flagset.List(fs, &f.variant, "variant", "only these variants, `NAME,...` (see xbench list)")
 	base.DefineBaseline(fs, &f.baseline, "your xid engine, "+measured.Baseline+" or the first")
 	flagset.List(fs, &f.workload, "workload", "only these workloads, `NAME,...` (see xbench list)")
-	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` (see xbench import) instead of the\n\tdefault workloads")
-	fs.StringVar(&f.pace, "pace", workloads.PaceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
+	fs.StringVar(&f.cfg.Trace, "trace", "", "replay the trace in `FILE` (see xbench import) instead of the\n\tdefault workloads")
+	fs.StringVar(&f.cfg.Pace, "pace", workloads.PaceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
 	flagset.List(fs, &f.rate, "rate", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M); the scorecard's\n"+
 		"\tp99 is that at the lowest rate, or else at 100k")
 	flagset.List(fs, &f.threads, "threads", "thread counts, `N,...` (default: about five from 1 to the number of\n"+
 		"\tCPUs or the CPU quota; for selected workloads every power of two)")
 	flagset.List(fs, &f.cpus, "cpus", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
-	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget for the samples; exceeded if their minimum takes longer\n\t(default: about "+usualDuration.String()+", plus "+threadCountDuration.String()+" per -threads entry after the second;\n\twith -quick "+quickFullDuration.String()+", or "+quickDuration.String()+" for selected workloads;\n\twith -costs "+costsDuration.String()+", with both "+quickCostsDuration.String()+", with -pace "+pacedDuration.String()+")")
-	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
-	fs.Uint64Var(&f.seed, "seed", 1, "seed for the workloads and the order of samples")
+	f.cfg.Duration = fs.Duration("duration", 0, "time budget for the samples; exceeded if their minimum takes longer\n\t"+
+		"(default: "+duration+")")
+	fs.IntVar(&f.cfg.Slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
+	fs.Uint64Var(&f.cfg.Seed, "seed", 1, "seed for the workloads and the order of samples")
 	fs.BoolVar(&f.json, "json", false, "print the results as JSON instead of text")
-	fs.StringVar(&f.out, "o", base.ResultsDir, "write the results into this machine's folder under `DIR`")
+	fs.StringVar(&f.cfg.Dir, "o", base.ResultsDir, "write the results into this machine's folder under `DIR`")
 	fs.BoolVar(&f.plots, "plots", true, "write the report and the plots beside the results")
 	flagset.List(fs, &f.gc, "gc", "Go GC settings, `MODE,...`: ballast (on, with a live heap of 64 MiB),\n\toff, or a GOGC percentage (default: off and ballast; only off\n\twith -quick, -costs or -pinned=false)")
 	fs.Var(&f.pinned, "pinned", "pin workers to CPUs: true, false or both (default: both; true with\n\t-quick; false if the system does not permit pinning)")
+	fs.BoolVar(&f.check, "check", true, "check each variant briefly first; -check=false skips that")
+	f.cfg.Store = fs.Bool("store", true, "measure YCSB and TPC-B on an MVCC store; -store=false skips that")
+	f.cfg.Rows = fs.Int("rows", 0, "the store has `N` rows (default: "+rows+")")
+	fs.Func("endure", "length of each variant's endurance run, a `DURATION` such as 10m;\n\t"+
+		"0 skips it (default: "+endure+")", f.setEndure)
+	f.cfg.Goroutines = fs.Int("goroutines", 0, "the endurance run has `N` goroutines\n\t(default: "+goroutines+")")
+	f.cfg.MemoryCap = fs.Int("memory-cap", 0, "stop an endurance run, or a sample with the parameter hold, when the\n"+
+		"\tlive heap has grown by `MIB` (default: 2 for each goroutine and at\n"+
+		"\tleast 128, or 1024 with hold; within the memory limit)")
 	return f, fs
 }
 
-// stageFlags are the flags of xbench run for the check, the endurance run and the store.
-type stageFlags struct {
-	check, store                bool
-	endure                      time.Duration
-	goroutines, memoryCap, rows int
-}
-
-func (f *stageFlags) define(fs *flag.FlagSet) {
-	fs.BoolVar(&f.check, "check", true, "check each variant briefly first; -check=false skips that")
-	fs.BoolVar(&f.store, "store", true, "measure YCSB and TPC-B on an MVCC store; -store=false skips that")
-	fs.IntVar(&f.rows, "rows", oltp.DefaultRows, fmt.Sprintf("the store has `N` rows (default: %d; with -quick %d)", oltp.DefaultRows, quickRows))
-	fs.Func("endure", fmt.Sprintf("length of each variant's endurance run, a `DURATION` such as 10m;\n\t0 skips it (default: %v; with -quick %v)", endurance, quickEndurance), f.setEndure)
-	fs.IntVar(&f.goroutines, "goroutines", 0, fmt.Sprintf("the endurance run has `N` goroutines\n\t(default: %d for each CPU, at least %d)", goroutinesPerCPU, leastGoroutines))
-	fs.IntVar(&f.memoryCap, "memory-cap", 0, "stop an endurance run, or a sample with the parameter hold, when the\n"+
-		"\tlive heap has grown by `MIB` (default: 2 for each goroutine and at\n"+
-		"\tleast 128, or 1024 with hold; within the memory limit)")
-}
-
-func (f *stageFlags) setEndure(s string) (err error) {
+func (f *runFlags) setEndure(s string) error {
 	if s == "false" { // as for the other stages
 		s = "0"
 	}
-	if f.endure, err = time.ParseDuration(s); err != nil || f.endure != 0 && (f.endure < leastEndurance || f.endure > mostEndurance) {
+	d, err := time.ParseDuration(s)
+	if f.cfg.Endure = &d; err != nil || d != 0 && (d < leastEndurance || d > mostEndurance) {
 		return fmt.Errorf("want a duration from %v to %.0fh, or 0 to skip the endurance run", leastEndurance, mostEndurance.Hours())
 	}
 	return nil

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/saved"
@@ -16,23 +15,29 @@ import (
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/costs"
 	"xidlab/harness/verdict/scorecard"
-	"xidlab/harness/verdict/summary"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )
 
+// An output says how a run is shown.
+type output struct {
+	*runFlags
+	costs      []string // with -costs, the variants to judge
+	unmeasured []string
+}
+
 // present writes the report and the plots if draw is set, and then prints the run.
 // Files come first, so a slow or closed standard output loses none of them.
-func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw bool) error {
+func present(inv *base.Invocation, out output, rec *result.Recorder, draw bool) error {
 	r, stem := rec.Run(), base.PlotBase(rec.JSONPath())
 	paths := "results  " + rec.JSONPath() + "\n"
-	if plan.output.details {
+	if out.details {
 		paths += "         " + rec.BenchPath() + "  (for benchstat -col /variant)\n"
 	}
 	var answer []string
 	var fileErr error
-	if plan.output.costs == nil && len(r.Measured()) > 0 {
+	if out.costs == nil && len(r.Measured()) > 0 {
 		files := append(saved.Evidence(inv, stem), report.File{Path: rec.JSONPath(), Run: r})
 		page, err := report.New(files, report.Options{Variants: saved.Described(inv.Known()), Only: verdict.Variants(r)})
 		if fileErr = err; err == nil {
@@ -49,10 +54,10 @@ func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw boo
 	if fileErr != nil {
 		fileErr = exit.EnvironmentError(fileErr)
 	}
-	err := printRun(inv, plan, r, answer)
+	err := printRun(inv, out, r, answer)
 	if err == nil {
 		w := inv.Out
-		if plan.output.json {
+		if out.json {
 			w = inv.Log
 		}
 		_, err = io.WriteString(w, "\n"+paths)
@@ -89,25 +94,30 @@ func mainPlot(charts []*plot.Chart) *plot.Chart {
 	return charts[0]
 }
 
-// printRun prints what the plan asks for. The verdict comes first.
-func printRun(inv *base.Invocation, plan *runPlan, r *measured.Run, answer []string) (err error) {
-	out := plan.output
+// printRun prints what the flags ask for. The verdict comes first.
+func printRun(inv *base.Invocation, out output, r *measured.Run, answer []string) (err error) {
+	first := inv.Out
 	if out.json {
-		fmt.Fprint(inv.Log, plan.skippedUsers(r))
-	} else {
-		fmt.Fprint(inv.Out, plan.skippedUsers(r))
+		first = inv.Log
+	}
+	for _, sentence := range out.unmeasured {
+		fmt.Fprint(first, format.Paragraph("", 2, sentence))
 	}
 	sound := r.Without(r.Failed()) // no table may mark another variant as the fastest
 	timed := verdictsResponses(sound)
 	card, width := verdict.Decide(r), inv.Width(format.PageWidth)
 	if !out.json && out.costs == nil {
-		if _, err := io.WriteString(inv.Out, conclusion(card, sound, answer, out.details, width)); err != nil {
+		text := scorecard.Conclusion(card, sound, answer, out.details, width)
+		if card == nil {
+			text += checkNotes(r)
+		}
+		if _, err := io.WriteString(inv.Out, text); err != nil {
 			return err
 		}
 	}
 	var lines []costs.Line
 	if out.costs != nil {
-		lines = costs.Judge(r, out.costs, inv.Has, len(plan.workloads.CPUs))
+		lines = costs.Judge(r, out.costs, inv.Has, r.Procs())
 	}
 	switch {
 	case out.json:
@@ -120,10 +130,10 @@ func printRun(inv *base.Invocation, plan *runPlan, r *measured.Run, answer []str
 		}{r, lines, r.Scalings(), result.Warnings(r), answer})
 	case out.costs != nil:
 		err = costs.Write(inv.Out, r, lines)
-		inv.LabelModels(out.models, "")
+		inv.LabelModels(costVariants(inv, out.runFlags), "")
 		fmt.Fprint(inv.Out, checkNotes(r))
 	case len(r.Rows) == 0:
-	case out.details || plan.workloads.Paced:
+	case out.details || r.Facts.Paced:
 		if err = render.Run(inv.Out, r); err == nil && timed != nil && timed.Rows[0].Mode() != r.Measured()[0].Mode() {
 			err = render.Responses(inv.Out, timed) // render.Run has those of the first mode
 		}
@@ -131,18 +141,18 @@ func printRun(inv *base.Invocation, plan *runPlan, r *measured.Run, answer []str
 		err = render.Responses(inv.Out, cmp.Or(timed, sound))
 	}
 	for _, stage := range measured.StoreStages() {
-		if err == nil && stage.Responses && (out.details || plan.workloads.Rates != nil) {
+		if err == nil && stage.Responses && (out.details || out.rate != "") {
 			err = render.Responses(inv.Out, stage.Of(sound))
 		}
 	}
 	if err == nil && out.details {
 		err = render.Scaling(inv.Out, verdict.StoreCurve(r))
 	}
-	if err == nil && out.explain {
+	if err == nil && out.cfg.Explain {
 		err = render.Explanation(inv.Out, r)
 	}
 	if err == nil && out.details && card != nil {
-		_, err = io.WriteString(inv.Out, matrices(sound))
+		_, err = io.WriteString(inv.Out, scorecard.Matrices(sound))
 	}
 	return err
 }
@@ -162,44 +172,9 @@ func verdictsResponses(r *measured.Run) *measured.Run {
 	return &part
 }
 
-// conclusion returns the verdict. The matrix of speed-ups follows if the user has named cases that the short table does
-// not show. It stands for that table if the run has no ranking.
-func conclusion(card *verdict.Verdict, r *measured.Run, answer []string, details bool, width int) (text string) {
-	s := summary.New(r)
-	if card == nil {
-		for _, paragraph := range answer {
-			text += format.Within(width, "", 2, format.Line(paragraph))
-		}
-		if s != nil {
-			text += "\n" + s.Text()
-		}
-		return text + checkNotes(r)
-	}
-	switch text = scorecard.Text(card, details, width); {
-	case details, s == nil, r.Scorecard && !r.Facts.Named:
-		return text
-	case r.Scorecard, len(s.Panels) > 1, len(s.Panels[0].Cases) > 1:
-		return text + "\n" + s.Matrix()
-	}
-	return text
-}
-
 func checkNotes(r *measured.Run) (text string) {
 	for _, note := range scorecard.CheckNotes(r.Checks) {
 		text += format.Paragraph("", 2, note)
-	}
-	return text
-}
-
-// matrices returns the speed-ups on the workloads, and in each stage on the store.
-func matrices(r *measured.Run) (text string) {
-	if s := summary.New(r); s != nil {
-		text += "\n" + s.Text()
-	}
-	for _, stage := range measured.StoreStages() {
-		if s := summary.New(stage.Of(r)); s != nil && !stage.Responses && stage.Name != curveStage {
-			text += "\nTHE " + strings.ToUpper(stage.Title) + "\n" + s.Text()
-		}
 	}
 	return text
 }

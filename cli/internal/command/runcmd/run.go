@@ -5,21 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
-	"time"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/result"
-	"xidlab/internal/build"
-	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
-	"xidlab/internal/inspect"
-	"xidlab/internal/lifecycle"
-	"xidlab/internal/measured"
-	"xidlab/internal/pin"
 )
 
 func Command(inv *base.Invocation) *flagset.Command {
@@ -70,74 +61,41 @@ EXIT CODES
 		},
 		Exec: flagset.NoArguments(func(ctx context.Context) error {
 			var rec *result.Recorder
-			begun := new(measured.Run)
 			if f.resume != "" {
 				var err error
 				if rec, f, err = resumed(f); err != nil {
 					return exit.UsageError(err)
 				}
-				begun = rec.Run()
 			}
-			if n := (base.Needs{With: f.with, Variant: base.ListWith(f.variant, f.baseline), Save: f.out}); inv.Lacks(n) {
+			if n := (base.Needs{With: f.with, Variant: base.ListWith(f.variant, f.baseline), Save: f.cfg.Dir}); inv.Lacks(n) {
 				return inv.Rebuild(ctx, n)
 			}
-			top := inv.Topology()
-			plan, err := configure(inv, f, top, begun)
-			if err != nil {
-				return err
-			}
-			return run(ctx, inv, plan, top, rec)
+			return run(ctx, inv, f, rec)
 		}),
 	}
 }
 
-// run carries the plan out, and reports. It goes on with rec, if that is not nil.
-func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topology, rec *result.Recorder) (err error) {
-	started, cfg, out := time.Now(), plan.workloads, plan.output
-	inv.Note(plan.notes...)
-	cfg.Clock = inv.Clock()
-	env := base.EnvOf(top, cfg.Clock)
-	top, leave := inv.Enter(top, plan.machine.cpus, plan.machine.procs)
-	defer leave()
-	if rec == nil {
-		rec, err = result.Create(out.dir, measured.Run{
-			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.Args...), Seed: cfg.Seed,
-			Started: started, Env: env, Designs: designsOf(inv, plan.variants), Stages: measured.Stages{Facts: plan.facts},
-		})
-		if err != nil {
-			return exit.EnvironmentError(err)
-		}
-	} else if d := rec.Run().Env.Differences(env); d != nil {
-		return exit.EnvironmentError(fmt.Errorf("resume: %s was started on another machine: %s; start a new run here", rec.JSONPath(), strings.Join(d, ", ")))
+// run measures, and prints the result. It goes on with rec, if that is not nil.
+func run(ctx context.Context, inv *base.Invocation, f *runFlags, rec *result.Recorder) error {
+	cfg, err := configure(inv, f)
+	if err != nil {
+		return exit.UsageError(err)
 	}
-	for _, v := range cfg.Variants {
-		if rec.Run().Designs.Changed(base.DesignsOf(inv.Known()), v.Name) {
-			return exit.UsageError(fmt.Errorf("resume: the code of %s has changed since %s was started: restore it, or start a new run", v.Name, rec.JSONPath()))
-		}
-		if plan.onStore != nil && lifecycle.Ask(v.New, withholdsCSNs) {
-			inv.Note(format.Line(v.Name) + " gets no CSN hints in the store, because its Sequences reports false: " +
-				"see go doc xidlab/core.Sequencer")
-		}
-		if lifecycle.Ask(v.New, inspect.BypassesSessions) {
-			fmt.Fprintf(inv.Log, "note: the sessions of %s name a manager of another type, so plain calls replace them: see go doc xidlab/core.Open\n", format.Line(v.Name))
-		}
+	cfg.Resume = rec
+	r, err := inv.Measure(ctx, cfg)
+	if r == nil {
+		return err
 	}
-	stages := &stagedRun{Invocation: inv, plan: plan, top: top, rec: rec}
-	err = stages.all(ctx)
-	inv.Note(stages.notes...)
-	switch {
-	case errors.Is(err, context.Canceled):
-		err = exit.WithCode(exit.Interrupted, fmt.Errorf("interrupted: the results so far are saved; resume with %s run -resume %s", base.SelfCommand(), format.Command([]string{rec.JSONPath()})))
-	case err != nil && !errors.Is(err, exit.ErrBroken):
-		err = exit.EnvironmentError(err)
-	case err == nil && len(rec.Run().Measured()) == 0 && len(rec.Run().Skipped) > 0:
-		err = exit.UsageError(errors.New("every workload was skipped for a missing capability: choose others with -workload"))
-		if slices.ContainsFunc(rec.Run().Skipped, func(s evidence.Skip) bool { return s.Lacks == format.Commits }) {
-			err = exit.UsageError(errors.New("too few transactions committed: lower ops, skew, workers or aborts"))
-		}
+	if errors.Is(err, context.Canceled) {
+		err = exit.WithCode(exit.Interrupted, fmt.Errorf("interrupted: the results so far are saved; "+
+			"resume with %s run -resume %s", base.SelfCommand(), format.Command([]string{r.File.JSONPath()})))
+	}
+	out := output{runFlags: f, unmeasured: r.Unmeasured}
+	if cfg.Costs {
+		out.costs = judgedVariants(inv, f, cfg.Variants)
 	}
 	// After an interruption somebody is waiting for the prompt, and where files
 	// cannot be written there is no place for plots.
-	draw := (err == nil || errors.Is(err, exit.ErrBroken)) && out.costs == nil && out.plots
-	return exit.Join(err, present(inv, plan, rec, draw))
+	draw := (err == nil || errors.Is(err, exit.ErrBroken)) && !cfg.Costs && f.plots
+	return exit.Join(err, present(inv, out, r.File, draw))
 }

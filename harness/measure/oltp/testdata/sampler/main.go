@@ -1,4 +1,4 @@
-// Command sampler takes the samples of BenchmarkRivals, which also builds it in other commits. For each line
+// Command sampler takes the samples of BenchmarkRivals, which also runs the sampler of other commits. For each line
 // "VARIANT WORKLOAD WORKERS SEED" of its input, it prints the commits per second on a new store. For the
 // workloads "trace" and "equal-trace", it prints the transactions per second of a replay.
 package main
@@ -12,11 +12,14 @@ import (
 	"sync/atomic"
 	"time"
 
+	"errors"
+
 	"xidlab/core"
+	"xidlab/harness/measure/oltp"
+	"xidlab/harness/measure/oltp/internal/free"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
-	"xidlab/harness/measure/oltp"
 	"xidlab/variants"
 )
 
@@ -24,13 +27,6 @@ import (
 const (
 	ramp, window = 5 * time.Millisecond, 40 * time.Millisecond
 	ballastBytes = 64 << 20
-)
-
-// current.go sets these. They are nil in other commits.
-var (
-	newFree      func() core.Manager
-	lostUpdates  func(error) bool
-	onlySessions func(core.Manager) core.Manager
 )
 
 func main() {
@@ -69,10 +65,7 @@ func main() {
 
 func manager(name, family string) (m core.Manager, safe bool) {
 	if name == "free" {
-		if newFree == nil {
-			log.Fatal("free exists only in the working tree: give it without a commit")
-		}
-		return newFree(), false
+		return free.New(), false
 	}
 	all := slices.Concat(variants.All, variants.SessionsOnly)
 	i := slices.IndexFunc(all, func(v variants.Variant) bool { return v.Name == name })
@@ -90,15 +83,11 @@ var reducedTrace = sync.OnceValue(func() workload.Load {
 	if err != nil {
 		log.Fatal(err)
 	}
-	var full workload.Load
-	if full, err = replay.NewLoad("pgbench", recorded, 0); err != nil {
+	full, err := replay.NewLoad("pgbench", recorded, 0)
+	if err != nil {
 		log.Fatal(err)
 	}
-	reducible, ok := full.(interface{ Reduced() *replay.Load })
-	if !ok {
-		log.Fatal("this commit has no reduced trace: choose 9177428 or a later one")
-	}
-	return reducible.Reduced().WithoutHeapGrowth()
+	return full.Reduced().WithoutHeapGrowth()
 })
 
 // drive returns the commits per second. The workers read the time themselves after so many steps, because a timer
@@ -120,4 +109,30 @@ func drive(run workload.Run, workers, steps int, length time.Duration) float64 {
 	}
 	wg.Wait()
 	return float64(commits.Load()) / time.Since(start).Seconds()
+}
+
+func lostUpdates(err error) bool {
+	_, ok := errors.AsType[*oltp.SumError](err)
+	return ok
+}
+
+func onlySessions(m core.Manager) core.Manager {
+	if _, ok := core.AsSessionsOnly(m); ok {
+		return m
+	}
+	return core.SessionsOnly{Design: sessions{m, m.(core.Retainer)}}
+}
+
+// sessions hides the plain calls of a manager, so the replay makes the same calls as for hekaton. The rows keep
+// their xids, and no abort is pruned.
+type sessions struct {
+	manager  core.Manager
+	retainer core.Retainer
+}
+
+func (s sessions) Open(func(x, stamp core.Xid)) core.Session { return core.Open(s.manager) }
+
+func (s sessions) Horizon() core.Xid {
+	horizon, _ := s.retainer.OldestRequired()
+	return horizon
 }

@@ -1,6 +1,0 @@
-//go:build !darwin && !windows
-
-package harness
-
-// processorName returns "" on this system. On Linux, [sysReader.model] finds the name.
-func processorName() string { return "" }
