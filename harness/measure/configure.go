@@ -54,11 +54,13 @@ func configure(c *Config) (p *plan, err error) {
 		begun = c.Resume.Run()
 	}
 	cfg := &sample.Config{
-		Variants: sampled(c.Variants), Budget: or(c.Duration, usualDuration), Slices: c.Slices, Seed: c.Seed,
+		Variants: c.Variants, Budget: or(c.Duration, usualDuration), Slices: c.Slices, Seed: c.Seed,
 		Paced: pace != workloads.PaceMax, Explained: c.Explain, Rates: c.Rates, MemoryCap: int64(or(c.MemoryCap, 0)) << 20,
 	}
 	names := c.Workloads
 	switch {
+	case len(c.Variants) == 0:
+		err = errors.New("no variants to measure")
 	case cfg.Budget <= 0:
 		err = fmt.Errorf("-duration %v measures nothing: give a positive one, such as -duration 30s", cfg.Budget)
 	case c.Slices < 0:

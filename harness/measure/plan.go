@@ -54,10 +54,3 @@ func (p *plan) toEndure(r *measured.Run) []variants.Variant {
 func has(list []variants.Variant, name string) bool {
 	return slices.ContainsFunc(list, func(v variants.Variant) bool { return v.Name == name })
 }
-
-func sampled(list []variants.Variant) (converted []sample.Variant) {
-	for _, v := range list {
-		converted = append(converted, sample.Variant{Name: v.Name, Summary: v.Summary, New: v.New})
-	}
-	return converted
-}

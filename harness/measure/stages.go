@@ -247,7 +247,7 @@ func (s *stagedRun) sample(ctx context.Context, name string, planned *sample.Con
 	defer show.Clear()
 	cfg.Clock, cfg.WatchLoad = s.plan.workloads.Clock, s.watchLoad
 	cfg.Progress = func(at sample.Progress) { show.Samples(at.Done, at.Total, at.Left, at.Row) }
-	if cfg.Variants = sampled(slices.DeleteFunc(slices.Clone(of), s.unmeasurable(&cfg))); len(cfg.Variants) == 0 {
+	if cfg.Variants = slices.DeleteFunc(slices.Clone(of), s.unmeasurable(&cfg)); len(cfg.Variants) == 0 {
 		return nil
 	}
 	show.Stage(name + ": " + format.Plural(len(cfg.Variants), "variant"))

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -21,7 +20,6 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
 	"xidlab/internal/exit"
-	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
@@ -126,17 +124,6 @@ func TestOutputFails(t *testing.T) {
 	}
 }
 
-func TestRunJSON(t *testing.T) {
-	code, out, log := command(t, brief(t.TempDir(), "-workload", "autocommit", "-variant", variants.All[0].Name, "-json")...)
-	var r measured.Run
-	if err := json.Unmarshal([]byte(out), &r); code != exit.OK || err != nil {
-		t.Fatalf("exit code %d, %v; log %s", code, err, log)
-	}
-	if len(r.Rows) != 4 || r.Partial {
-		t.Errorf("%d rows, partial %v", len(r.Rows), r.Partial)
-	}
-}
-
 func TestImportAndReplay(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "shop.trace")
@@ -220,6 +207,29 @@ func TestBadInput(t *testing.T) {
 		{"-quick", exit.Usage, `flags come after the command`},
 		{"import pg-csvlog " + notLog + " -o " + dir + "/./x.csv", exit.Usage, `would replace an input log`},
 		{"run -tread 1", exit.Usage, `unknown flag "tread": did you mean "threads"\?`},
+		{"run -endure 5", exit.Usage, `want a duration`},
+		{"run -goroutines 0", exit.Usage, `from 1 to`},
+		{"run -memory-cap -1", exit.Usage, `MiB`},
+		{"run -rows 5", exit.Usage, `from 1000`},
+		{"run -costs -endure 1s", exit.Usage, `no scorecard`},
+		{"run -workload txn -goroutines 9", exit.Usage, `give -endure`},
+		{"run -store=false -rows 5000", exit.Usage, `give -store`},
+		{"run -workload tpc-b/rows=1", exit.Usage, `rows=N`},
+		{"run -workload ycsb-a/ops=1,4k", exit.Usage, `ops is out of range`},
+		{"run -workload txn/ops=10", exit.Usage, `only ycsb-a, ycsb-b, ycsb-c and tpc-b take`},
+		{"run -workload ycsb-a/ops=0", exit.Usage, `from 1 to 1024`},
+		{"run -costs -workload txn", exit.Usage, `leave out -workload`},
+		{"run -costs -threads 1", exit.Usage, `leave out -threads`},
+		{"run -costs -trace x", exit.Usage, `leave out -trace`},
+		{"run -costs -pace 1x", exit.Usage, `leave out -pace`},
+		{"run -costs -rate 1k", exit.Usage, `leave out -rate`},
+		{"run -costs -pinned=both", exit.Usage, `one mode`},
+		{"run -costs -gc off,ballast", exit.Usage, `one mode`},
+		{"run -costs -variant rwmutx", exit.Usage, `did you mean "rwmutex"\?`},
+		{"run -costs -duration -1s", exit.Usage, `measures nothing`},
+		{"run -costs -variant epoch,x", exit.Usage, `unknown variant "x"`},
+		{"run -rate 0", exit.Usage, `-rate "0": want ops per second, such as 50000, 200k or 1\.5M`},
+		{"run -rate 1k -workload pgbench-mixed -pace 1x", exit.Usage, `-rate and -pace both set the request rate: leave one of them out`},
 		{"run txn", exit.Usage, `unexpected "txn"`},
 		{"run -trace " + noTrace, exit.Usage, `x\.trace.*not a trace file`},
 		{"run -trace " + cut, exit.Usage, `cut\.trace.*(truncated|damaged)`},
@@ -250,6 +260,9 @@ func TestBadInput(t *testing.T) {
 		if code != c.code || out != "" && args[0] != "import" || strings.Count(log, "\n") != 1 || !regexp.MustCompile(c.want).MatchString(log) {
 			t.Errorf("xbench %s: exit code %d, output %q, log %q; want %d and a line with %s", c.args, code, out, log, c.code, c.want)
 		}
+	}
+	for _, name := range []string{"run", "check"} {
+		refuses(t, exit.Usage, "names no CPU", name, "-cpus", " ")
 	}
 	for _, made := range []string{results, filepath.Join(dir, "t.trace")} {
 		if _, err := os.Stat(made); err == nil {

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -41,20 +40,13 @@ func TestCosts(t *testing.T) {
 		}
 	}
 	for _, row := range r.Rows {
-		if row.Variant != measured.Reference && (!costs.Wanted(row.Variant, row.Workload+param(row), row.Threads) || row.Sampled != nil) {
+		if row.Variant != measured.Reference && (!costs.Wanted(row.Variant, row.FullName(), row.Threads) || row.Sampled != nil) {
 			t.Errorf("%s is of no line, or has latencies", row.Name())
 		}
 	}
 	if bench, err := os.ReadFile(strings.TrimSuffix(resultFile(t, dir), ".json") + ".bench"); err != nil || !strings.Contains(string(bench), "BenchmarkIncludesLog/variant=epoch/threads=1") {
 		t.Errorf("the file for benchstat lacks a line's row (%v)", err)
 	}
-}
-
-func param(row measured.Row) string {
-	if len(row.Params) == 0 {
-		return ""
-	}
-	return "/" + row.Params[0].Key + "=" + row.Params[0].Value
 }
 
 func TestCostsOfAVariantWithoutAims(t *testing.T) {
@@ -73,28 +65,5 @@ func TestCostsOfAVariantWithoutAims(t *testing.T) {
 		if l.Variant != "rwmutex" || l.Aim != "" || l.Verdict == costs.Pass || l.Verdict == costs.Miss {
 			t.Errorf("%+v: want a line of rwmutex without a judgement", l)
 		}
-	}
-}
-
-func TestCostsChooseForThemselves(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "results")
-	for args, want := range map[string]string{
-		"-workload txn":    `leave out -workload`,
-		"-threads 1":       `leave out -threads`,
-		"-trace x":         `leave out -trace`,
-		"-pace 1x":         `leave out -pace`,
-		"-pinned=both":     `one mode`,
-		"-gc off,ballast":  `one mode`,
-		"-variant rwmutx":  `did you mean "rwmutex"\?`,
-		"-duration -1s":    `measures nothing`,
-		"-variant epoch,x": `unknown variant "x"`,
-	} {
-		code, out, log := command(t, append([]string{"run", "-costs", "-o", dir}, strings.Fields(args)...)...)
-		if code != exit.Usage || out != "" || strings.Count(log, "\n") != 1 || !regexp.MustCompile(want).MatchString(log) {
-			t.Errorf("-costs %s: exit code %d, output %q, log %q; want %s", args, code, out, log, want)
-		}
-	}
-	if _, err := os.Stat(dir); err == nil {
-		t.Error("results were begun in spite of the mistake")
 	}
 }

@@ -72,7 +72,11 @@ func TestEngineWithoutAVacuum(t *testing.T) {
 
 //ci:skip race,fallbacks -- It mostly draws.
 func TestRunNamesItsOwnViolation(t *testing.T) {
-	inv := counted(t, ownVariant(enginetest.Xids{Bug: enginetest.OldestActive}.New))
+	inv := withEngines(t, "mine")
+	inv.Check = func(ctx context.Context, cfg check.Config) (*check.Report, error) {
+		violation := map[string]string{"mine": "wrong"}[cfg.Variants[0].Name]
+		return finds(evidence.Checked{Operations: 1}, check.Outcome{Violation: violation})(ctx, cfg)
+	}
 	out := inv.says(t, oneSample+"-check -workload session-txn", exit.Failed, "mine violates the contract")
 	file := resultFile(t, "results")
 	page := testfile.Read(t, strings.TrimSuffix(file, filepath.Ext(file))+".html")

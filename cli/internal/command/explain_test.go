@@ -34,9 +34,11 @@ func TestExplain(t *testing.T) {
 					t.Errorf("%s: counters %+v", row.Name(), row.Counters)
 				}
 			}
-			if json.Valid([]byte(out)) {
-				if !strings.Contains(out, `"counters"`) {
-					t.Error("the JSON output has no counters")
+			if c.name == "json" {
+				var printed measured.Run
+				err := json.Unmarshal([]byte(out), &printed)
+				if contains(t, out, `"counters"`); err != nil || len(printed.Rows) != 3+2 || printed.Partial {
+					t.Errorf("%d rows, partial %v, %v", len(printed.Rows), printed.Partial, err)
 				}
 				return
 			}

@@ -75,9 +75,3 @@ func TestLowerMemoryLimitOfTheUserStays(t *testing.T) {
 		leave()
 	}
 }
-
-func TestBlankListOfCPUs(t *testing.T) {
-	for _, name := range []string{"run", "check"} {
-		refuses(t, exit.Usage, "names no CPU", name, "-cpus", " ")
-	}
-}

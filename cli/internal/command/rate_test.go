@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 )
 
@@ -32,11 +31,4 @@ func TestRunRate(t *testing.T) {
 	out, _ = succeed(t, brief(t.TempDir(), "-workload", "txn", "-variant", "epoch", "-rate", "100k", "-details")...)
 	const table = "requests of 32 transactions, threads 1, unpinned, gc "
 	contains(t, out, table+"off\n", table+"ballast\n")
-	for _, c := range []struct{ args, want string }{
-		{"-rate 0", `-rate "0": want ops per second, such as 50000, 200k or 1.5M`},
-		{"-rate 1k -workload pgbench-mixed -pace 1x", "-rate and -pace both set the request rate: leave one of them out"},
-		{"-rate 1k -costs", "leave out -rate"},
-	} {
-		refuses(t, exit.Usage, c.want, append([]string{"run", "-o", t.TempDir()}, strings.Fields(c.args)...)...)
-	}
 }

@@ -2,6 +2,7 @@ package command
 
 import (
 	"archive/zip"
+	"encoding/json"
 	"errors"
 	"os"
 	"path/filepath"
@@ -10,11 +11,18 @@ import (
 	"strings"
 	"testing"
 
+	"context"
+
 	"xidlab/cli/internal/command/base"
+	"xidlab/core"
+	"xidlab/harness/check"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
+	"xidlab/internal/measured"
 	"xidlab/internal/test/testfile"
+	"xidlab/variants"
+	"xidlab/variants/rwmutex"
 )
 
 //ci:skip fallbacks -- It mostly draws or plans.
@@ -82,11 +90,43 @@ func TestReleasedResult(t *testing.T) {
 	}
 }
 
-func TestLengthRefusals(t *testing.T) {
-	for list, want := range map[string]string{
-		"ycsb-a/ops=1,4k": "ops is out of range", "txn/ops=10": "only ycsb-a, ycsb-b, ycsb-c and tpc-b take",
-		"ycsb-a/ops=0": "from 1 to 1024",
-	} {
-		refuses(t, exit.Usage, want, "run", "-workload", list)
+// staged is a small run with every stage.
+func staged(dir string, more ...string) []string {
+	return append(brief(dir, strings.Fields("-slices 1 -workload txn -check -endure 100ms -goroutines 2 -store -rows 1000")...), more...)
+}
+
+// withShortCheck records only a few workloads in one mode.
+func withShortCheck(inv *invocation) *invocation {
+	whole := inv.Check
+	inv.Check = func(ctx context.Context, cfg check.Config) (*check.Report, error) {
+		cfg.Loads, cfg.Workers, cfg.Pinned, cfg.Pressure = cfg.Loads[len(cfg.Loads)-4:], cfg.Workers[:1], nil, nil
+		return whole(ctx, cfg)
 	}
+	return inv
+}
+
+// commitsRollbacks is wrong in a way that the workload txn cannot notice.
+type commitsRollbacks struct{ core.Manager }
+
+func (m commitsRollbacks) Rollback(x core.Xid) error { return m.Commit(x) }
+
+func TestCheckExcludesAVariant(t *testing.T) {
+	dir, inv := t.TempDir(), withShortCheck(testInvocation(nil, nil))
+	inv.Variants = []variants.Variant{variants.All[0], {Name: "wrong", New: func() core.Manager { return commitsRollbacks{rwmutex.New()} }}}
+	code, out, log := inv.capture(t.Context(), staged(dir, "-json")...)
+	var r measured.Run
+	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Failed || len(r.Measured()) != 2 || len(r.Endurance) != 1 {
+		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, log)
+	}
+	contains(t, out, `"recommendation"`, "Only rwmutex is left")
+	contains(t, log, "contract violation by wrong", "wrong-conformance.txt")
+	saved, _ := filepath.Glob(filepath.Join(dir, "*", "*-violations", "*.history"))
+	if len(saved) != 1 {
+		t.Fatalf("counterexamples: %q", saved)
+	}
+	if code, _, _ := command(t, "check", "-o", t.TempDir(), saved[0]); code != exit.Failed {
+		t.Errorf("the counterexample has exit code %d", code)
+	}
+	out, _ = succeed(t, "report", "-o", filepath.Join(dir, "report.md"), dir)
+	contains(t, out, "Not recommended: wrong violates the contract")
 }

@@ -18,12 +18,7 @@ func withRivals(t *testing.T, more ...variants.Variant) func(line string, code i
 		t.Helper()
 		inv := testInvocation(nil, nil)
 		inv.Variants = append(base.OwnVariants[:len(base.OwnVariants):len(base.OwnVariants)], more...)
-		got, out, log := inv.capture(t.Context(), strings.Fields(line)...)
-		if got != code {
-			t.Errorf("%s: exit code %d, want %d\n%s%s", line, got, code, out, log)
-		}
-		contains(t, strings.Join(strings.Fields(out+log), " "), want...)
-		return out + log
+		return inv.says(t, line, code, want...)
 	}
 }
 

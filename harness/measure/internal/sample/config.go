@@ -1,14 +1,12 @@
 package sample
 
 import (
-	"errors"
-	"fmt"
-	"math"
 	"time"
 
 	"xidlab/harness/workload"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
+	"xidlab/variants"
 )
 
 // A Config specifies what to measure. [Measure] does not modify it.
@@ -19,12 +17,12 @@ import (
 // sample of its throughput lasts at least so long, unless it reaches MemoryCap. If a method Work() time.Duration gives
 // the CPU time of a step, the samples of more workers than CPUs last for several steps of each.
 type Config struct {
-	Variants []Variant       // the variants to measure; results are in the same order
-	Loads    []workload.Load // a variant skips the workloads that it does not support
-	Threads  []int           // numbers of workers, each at least 1
-	CPUs     []int           // CPUs for pinned workers, best first; worker i runs on CPUs[i % len(CPUs)]
-	Modes    []Mode          // reference cases run in the first mode; latencies are sampled in the first and in the headline mode (see Budget)
-	Seed     uint64          // seeds the workloads and the order of samples
+	Variants []variants.Variant // the variants to measure; results are in the same order
+	Loads    []workload.Load    // a variant skips the workloads that it does not support
+	Threads  []int              // numbers of workers, each at least 1
+	CPUs     []int              // CPUs for pinned workers, best first; worker i runs on CPUs[i % len(CPUs)]
+	Modes    []Mode             // reference cases run in the first mode; latencies are sampled in the first and in the headline mode (see Budget)
+	Seed     uint64             // seeds the workloads and the order of samples
 
 	// Budget is the approximate total time. It determines the number and length of the samples. Both
 	// have limits, so a run with few benchmark cases may end early, and a run with very many may
@@ -108,41 +106,4 @@ type Progress struct {
 	Done, Total int           // number of samples taken so far, and in the whole run
 	Left        time.Duration // estimated from the samples so far
 	Row         string        // the benchmark case being measured
-}
-
-func (c *Config) check() error {
-	switch {
-	case len(c.Variants) == 0:
-		return errors.New("no variants to measure")
-	case len(c.Loads) == 0:
-		return errors.New("no workloads to measure")
-	case len(c.Threads) == 0:
-		return errors.New("no thread counts to measure")
-	case len(c.Modes) == 0:
-		return errors.New("no modes to measure in")
-	case c.Budget <= 0:
-		return fmt.Errorf("a duration of %v measures nothing: give a positive one", c.Budget)
-	case c.Slices < 0:
-		return fmt.Errorf("%d samples per benchmark case: give a positive number", c.Slices)
-	case len(c.Rates) > 0 && c.Paced:
-		return errors.New("a paced workload cannot also run at a fixed rate")
-	case c.Clock == nil:
-		return errors.New("no clock")
-	}
-	for _, rate := range c.Rates {
-		if !(rate > 0) || math.IsInf(rate, 0) {
-			return fmt.Errorf("a rate of %v per second: give a positive one", rate)
-		}
-	}
-	for _, n := range c.Threads {
-		if n < 1 {
-			return fmt.Errorf("%d threads: there must be at least 1", n)
-		}
-	}
-	for _, m := range c.Modes {
-		if m.Pinned && len(c.CPUs) == 0 {
-			return errors.New("no CPUs to pin to")
-		}
-	}
-	return nil
 }

@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"xidlab/harness/result"
+	"xidlab/variants"
 )
 
 func TestCurveGetsFewSamplesInOneMode(t *testing.T) {
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	cfg.Store, cfg.Slices, cfg.Threads, cfg.Curve = true, 0, []int{1, 4, 16}, []int{1}
 	cfg.Modes = []Mode{{GC: GCOff}, {GC: GCBallast}}
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
@@ -31,7 +32,7 @@ func TestCurveGetsFewSamplesInOneMode(t *testing.T) {
 }
 
 func TestStoreKeepsItsCurveApart(t *testing.T) {
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	cfg.Store, cfg.Untimed, cfg.Slices, cfg.Curve = true, true, 1, []int{1}
 	rec, samples := newRecorder(t, t.TempDir(), cfg), 0
 	cfg.Progress = func(Progress) { samples++ }

@@ -1,6 +1,6 @@
-// Package sample measures snapshot managers.
+// Package sample takes the samples of one stage of a run.
 //
-// [Measure] runs every [Variant] on every workload at every thread count, in samples of about ten
+// [Measure] runs every variant on every workload at every thread count, in samples of about ten
 // milliseconds, and passes the samples to a [result.Recorder]. One such combination is a benchmark
 // case. In identifiers, a sample is called a slice and a benchmark case a row. The measurements
 // have three properties:
@@ -17,12 +17,3 @@
 //
 // Each sample records the external load that affected it.
 package sample
-
-import "xidlab/core"
-
-// A Variant is a snapshot manager design, such as those in package variants.
-type Variant struct {
-	Name    string              // the name used in results and on the command line
-	Summary string              // a one-line description
-	New     func() core.Manager // returns a fresh manager; called once per sample
-}

@@ -6,6 +6,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/measured"
+	"xidlab/variants"
 )
 
 // TestExplained: counters are per 1000 ops of all phases, gauges as they stand
@@ -13,7 +14,7 @@ import (
 func TestExplained(t *testing.T) {
 	silent := good()
 	silent.Name, silent.New = "silent", func() core.Manager { return bare{good().New()} }
-	cfg := small(t, []Variant{good(), silent}, "txn-snapshot/active=3")
+	cfg := small(t, []variants.Variant{good(), silent}, "txn-snapshot/active=3")
 	setProcs(t, 2) // so that a worker goes on after its window
 	cfg.Explained = true
 	r := mustMeasure(t, cfg)

@@ -9,6 +9,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/workload"
+	"xidlab/variants"
 )
 
 // A holding load asks for long samples. Its first step allocates so many bytes, and keeps them. The Go GC is off.
@@ -43,7 +44,7 @@ func TestHeldSamples(t *testing.T) {
 		cap    int64
 		capped bool
 	}{{time.Second, 64 * mib, false}, {1_000_000 * time.Hour, 8 * mib, true}} {
-		cfg := small(t, []Variant{good()})
+		cfg := small(t, []variants.Variant{good()})
 		cfg.Loads, cfg.MemoryCap = []workload.Load{&holding{hold: c.hold, bytes: 16 * mib}}, c.cap
 		cfg.Threads, cfg.Slices, cfg.Untimed = []int{1}, 2, true
 		if least := LeastBudget(cfg); least < 2*c.hold {

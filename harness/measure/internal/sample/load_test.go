@@ -7,6 +7,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"xidlab/internal/measured"
+	"xidlab/variants"
 )
 
 func TestLoadMarksOnePeriod(t *testing.T) {
@@ -29,7 +30,7 @@ func TestLoadMarksOnePeriod(t *testing.T) {
 
 func TestBusySamplesAreStored(t *testing.T) {
 	for _, busy := range []bool{false, true} {
-		cfg := small(t, []Variant{good()}, "txn")
+		cfg := small(t, []variants.Variant{good()}, "txn")
 		cfg.Threads, cfg.Rates = []int{1}, []float64{200_000}
 		cfg.WatchLoad = func() func() bool { return func() bool { return busy } }
 		row := rowOf(mustMeasure(t, cfg), "txn", "rwmutex", 1)
@@ -48,7 +49,7 @@ func TestAResponseSampleKeepsOneHistogram(t *testing.T) {
 }
 
 func TestOnlyTheHeadlineGetsMoreResponses(t *testing.T) {
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	cfg.Modes, cfg.Rates, cfg.ResponseSamples = []Mode{{GC: GCOff}, {GC: "100"}}, []float64{200_000}, 7
 	for _, row := range mustMeasure(t, cfg).Measured() {
 		taken, kept := 0, 0

@@ -52,9 +52,6 @@ const retainedEvery = 16
 // Measure changes the Go GC settings, so a process should run only one call at a time. The caller sets
 // GOMAXPROCS.
 func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []string, err error) {
-	if err := cfg.check(); err != nil {
-		return nil, err
-	}
 	if rec.Run().Unpinned && cfg.MayUnpin {
 		cfg.unpin()
 	}

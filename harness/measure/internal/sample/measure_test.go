@@ -22,6 +22,7 @@ import (
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
+	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
 
@@ -37,8 +38,8 @@ func (c *tickClock) Now() int64                      { return c.now.Add(c.perRea
 func (c *tickClock) Nanoseconds(ticks int64) float64 { return 1000 * float64(ticks) }
 func (c *tickClock) Overhead() int64                 { return c.perRead }
 
-func good() Variant {
-	return Variant{"rwmutex", "", func() core.Manager { return rwmutex.New() }}
+func good() variants.Variant {
+	return variants.Variant{Name: "rwmutex", New: func() core.Manager { return rwmutex.New() }}
 }
 
 func loads(t *testing.T, names ...string) (loads []workload.Load) {
@@ -63,10 +64,10 @@ func setProcs(t *testing.T, n int) {
 
 // small is a configuration that takes a fraction of a second. In quick runs its workers
 // share a processor: on two, each would spin while the other waits for a CPU.
-func small(t *testing.T, variants []Variant, names ...string) Config {
+func small(t *testing.T, of []variants.Variant, names ...string) Config {
 	setProcs(t, testsize.Pick(1, 2))
 	return Config{
-		Variants: variants, Loads: loads(t, names...), Threads: []int{1, 2}, Modes: []Mode{{GC: GCOff}},
+		Variants: of, Loads: loads(t, names...), Threads: []int{1, 2}, Modes: []Mode{{GC: GCOff}},
 		Seed: 1, Budget: time.Millisecond, Slices: 3, Clock: &tickClock{perRead: 250},
 	}
 }
@@ -118,7 +119,7 @@ func rowOf(r *measured.Run, workload, variant string, threads int) *measured.Row
 func TestMeasure(t *testing.T) {
 	second := good()
 	second.Name = "second"
-	cfg := small(t, []Variant{good(), second}, "txn", "txn-snapshot/active=3", "retain")
+	cfg := small(t, []variants.Variant{good(), second}, "txn", "txn-snapshot/active=3", "retain")
 	done := -1
 	cfg.Progress = func(p Progress) {
 		if p.Done != done+1 || p.Total < p.Done || p.Row == "" {
@@ -174,7 +175,7 @@ func TestMeasure(t *testing.T) {
 
 // TestAllocations: what the harness does itself is not charged to a manager.
 func TestAllocations(t *testing.T) {
-	cfg := small(t, []Variant{good(), {"leaky", "", func() core.Manager { return &leaky{Manager: rwmutex.New()} }}}, "txn")
+	cfg := small(t, []variants.Variant{good(), {Name: "leaky", New: func() core.Manager { return &leaky{Manager: rwmutex.New()} }}}, "txn")
 	cfg.Threads, cfg.Clock = []int{1}, &tickClock{perRead: 20}
 	r := mustMeasure(t, cfg)
 	if row := rowOf(r, "txn", "rwmutex", 1); row.AllocsPerOp > 0.01 {
@@ -197,7 +198,7 @@ func (m *leaky) Begin() core.Xid {
 
 func TestPinnedSlices(t *testing.T) {
 	top := pin.ReadTopology()
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	setProcs(t, 2)
 	cfg.CPUs, cfg.Modes = top.Order(), []Mode{{Pinned: true, GC: GCBallast}, {GC: "50"}}
 	r := mustMeasure(t, cfg)
@@ -235,7 +236,7 @@ func TestMoved(t *testing.T) {
 	if len(cfg.CPUs) < 2 {
 		t.Skip("there is no other CPU")
 	}
-	cfg.Variants = []Variant{{"wandering", "", func() core.Manager { return wandering{rwmutex.New(), cfg.CPUs[1]} }}}
+	cfg.Variants = []variants.Variant{{Name: "wandering", New: func() core.Manager { return wandering{rwmutex.New(), cfg.CPUs[1]} }}}
 	r := mustMeasure(t, cfg)
 	for _, row := range r.Rows {
 		for _, s := range row.Slices {
@@ -269,11 +270,11 @@ type bare struct{ core.Manager }
 
 func TestBrokenPromises(t *testing.T) {
 	n := new(atomic.Int64)
-	r, notes, err := measure(t, t.Context(), small(t, []Variant{
+	r, notes, err := measure(t, t.Context(), small(t, []variants.Variant{
 		good(),
-		{"hasty", "", func() core.Manager { return hasty{rwmutex.New()} }},
-		{"moody", "", func() core.Manager { return moody{rwmutex.New(), n} }},
-		{"bare", "", func() core.Manager { return bare{rwmutex.New()} }},
+		{Name: "hasty", New: func() core.Manager { return hasty{rwmutex.New()} }},
+		{Name: "moody", New: func() core.Manager { return moody{rwmutex.New(), n} }},
+		{Name: "bare", New: func() core.Manager { return bare{rwmutex.New()} }},
 	}, "txn", "rollback"))
 	if !errors.Is(err, exit.ErrBroken) {
 		t.Fatalf("got %v, want exit.ErrBroken", err)
@@ -302,13 +303,13 @@ func TestBrokenPromises(t *testing.T) {
 // no slices.
 func TestBrokenLater(t *testing.T) {
 	saved := false
-	late := Variant{"late", "", func() core.Manager {
+	late := variants.Variant{Name: "late", New: func() core.Manager {
 		if saved {
 			return hasty{rwmutex.New()}
 		}
 		return rwmutex.New()
 	}}
-	cfg := small(t, []Variant{late}, "txn")
+	cfg := small(t, []variants.Variant{late}, "txn")
 	cfg.Threads = []int{1}
 	perRound := len(references(1)) + 1
 	cfg.Progress = func(p Progress) { saved = p.Done >= perRound } // after each round
@@ -362,7 +363,7 @@ func TestTurnsEnd(t *testing.T) {
 // what was measured is still in the recorder.
 func TestUnsaved(t *testing.T) {
 	dir := t.TempDir()
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	rec := newRecorder(t, dir, cfg)
 	cfg.Progress = func(Progress) { os.RemoveAll(dir) }
 	_, err := Measure(t.Context(), cfg, rec)
@@ -392,7 +393,7 @@ func TestInterrupt(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	n := new(atomic.Int64)
-	cfg := small(t, []Variant{{"impatient", "", func() core.Manager { return impatient{rwmutex.New(), n, cancel} }}}, "txn")
+	cfg := small(t, []variants.Variant{{Name: "impatient", New: func() core.Manager { return impatient{rwmutex.New(), n, cancel} }}}, "txn")
 	cfg.Slices, cfg.Budget = 1000, time.Hour // windows of 250 ms
 	begun := 0
 	cfg.Progress = func(Progress) { begun++ }
@@ -417,7 +418,7 @@ func TestStuckWorkers(t *testing.T) {
 	var err error
 	synctest.Test(t, func(t *testing.T) {
 		open := func() core.Manager { return stuck{rwmutex.New(), t.Context().Done()} }
-		_, _, err = measure(t, t.Context(), small(t, []Variant{{"stuck", "", open}}, "txn"))
+		_, _, err = measure(t, t.Context(), small(t, []variants.Variant{{Name: "stuck", New: open}}, "txn"))
 	})
 	if !errors.Is(err, exit.ErrBroken) || !errors.Is(err, ErrStuck) || !strings.Contains(err.Error(), "variant=stuck") {
 		t.Errorf("got %v, want that workers of the variant make no progress", err)
@@ -434,7 +435,7 @@ func (idle) Start(core.Manager, int, uint64) (workload.Run, error) {
 func (idle) Step(*workload.Sampler) int { return 0 }
 
 func TestNothingFinished(t *testing.T) {
-	cfg := small(t, []Variant{good()})
+	cfg := small(t, []variants.Variant{good()})
 	cfg.Loads = []workload.Load{idle{}}
 	r, notes, err := measure(t, t.Context(), cfg)
 	if err != nil {
@@ -450,7 +451,7 @@ type idleStore struct{ idle }
 func (idleStore) LongSamples() {}
 
 func TestStoreWithoutCommitsIsListed(t *testing.T) {
-	cfg := small(t, []Variant{good()})
+	cfg := small(t, []variants.Variant{good()})
 	cfg.Loads, cfg.Threads, cfg.Paced, cfg.Budget = []workload.Load{idleStore{}}, []int{1}, true, 1 // short windows
 	if r, _, err := measure(t, t.Context(), cfg); err != nil || len(r.Skipped) != 1 {
 		t.Errorf("skipped: %v, %v", r.Skipped, err)
@@ -458,7 +459,7 @@ func TestStoreWithoutCommitsIsListed(t *testing.T) {
 }
 
 func TestPaced(t *testing.T) {
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	cfg.Threads, cfg.Slices, cfg.Paced = []int{1}, 0, true
 	r := mustMeasure(t, cfg)
 	row := rowOf(r, "txn", "rwmutex", 1)
@@ -484,26 +485,6 @@ func TestPaced(t *testing.T) {
 	}
 }
 
-func TestConfigIsChecked(t *testing.T) {
-	for want, spoil := range map[string]func(*Config){
-		"no variants":      func(c *Config) { c.Variants = nil },
-		"no workloads":     func(c *Config) { c.Loads = nil },
-		"no thread counts": func(c *Config) { c.Threads = nil },
-		"at least 1":       func(c *Config) { c.Threads = []int{0} },
-		"no modes":         func(c *Config) { c.Modes = nil },
-		"no CPUs to pin":   func(c *Config) { c.Modes = []Mode{{Pinned: true}} },
-		"measures nothing": func(c *Config) { c.Budget = 0 },
-		"no clock":         func(c *Config) { c.Clock = nil },
-		"-1 samples":       func(c *Config) { c.Slices = -1 },
-	} {
-		cfg := small(t, []Variant{good()}, "txn")
-		spoil(&cfg)
-		if _, err := Measure(t.Context(), cfg, nil); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want an error with %q", err, want)
-		}
-	}
-}
-
 type sharedLoad struct{ workload.Load }
 
 func (sharedLoad) Reusable() {}
@@ -519,7 +500,7 @@ func (w weighty) Close() { *w.closed++ }
 func TestOnlySmallManagersAreKept(t *testing.T) {
 	for _, bytes := range []int{0, 2 * mostKept} {
 		opened, closed := 0, 0
-		cfg := small(t, []Variant{{"weighty", "", func() core.Manager {
+		cfg := small(t, []variants.Variant{{Name: "weighty", New: func() core.Manager {
 			opened++
 			return weighty{rwmutex.New(), make([]byte, bytes), &closed}
 		}}}, "txn")

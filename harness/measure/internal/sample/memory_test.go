@@ -10,6 +10,7 @@ import (
 
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
+	"xidlab/variants"
 )
 
 func TestMemoryLimits(t *testing.T) {
@@ -55,7 +56,7 @@ func TestBallastSamplesForceNoCollection(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	cfg.Loads, cfg.Threads, cfg.Modes = append(cfg.Loads, load), []int{1}, []Mode{{GC: GCBallast}}
 	var forced []uint32
 	cfg.Progress = func(Progress) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xidlab/internal/measured"
+	"xidlab/variants"
 )
 
 func TestDistortedBy(t *testing.T) {
@@ -62,7 +63,7 @@ func TestWaitingVariantIsRankedUnpinned(t *testing.T) {
 		{2, true, false, "Pinning slows waits (2"},
 		{1, true, false, ""},
 	} {
-		cfg := small(t, []Variant{good(), waits}, "txn")
+		cfg := small(t, []variants.Variant{good(), waits}, "txn")
 		cfg.Modes, cfg.CPUs, cfg.Threads, cfg.Slices = []Mode{{Pinned: true, GC: GCOff}}, []int{0}, []int{1}, 1
 		cfg.HeadlineLoads, cfg.MayUnpin, cfg.Untimed = loads(t, "session-txn"), c.mayUnpin, true
 		resumed := cfg
@@ -103,7 +104,7 @@ func TestWaitingVariantIsRankedUnpinned(t *testing.T) {
 }
 
 func TestTrialLeavesNoSample(t *testing.T) {
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	m := afterFirstRound(t, &cfg)
 	c := m.groups[len(m.groups)-1][0]
 	if rate, err := m.trial(t.Context(), c, false); rate <= 0 || err != nil || len(c.row.Slices) != 1 {
@@ -113,7 +114,7 @@ func TestTrialLeavesNoSample(t *testing.T) {
 
 func TestPinningAdviceKeepsTheGC(t *testing.T) {
 	for gc, want := range map[GC]string{GCOff: "-pinned=false.", GCBallast: "-pinned=false -gc=ballast."} {
-		cfg := small(t, []Variant{good()}, "txn")
+		cfg := small(t, []variants.Variant{good()}, "txn")
 		cfg.Modes, cfg.CPUs, cfg.Threads = []Mode{{Pinned: true, GC: gc}}, []int{0}, []int{1}
 		m := afterFirstRound(t, &cfg)
 		m.gc = gc

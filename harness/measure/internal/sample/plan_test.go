@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"xidlab/harness/workload"
+	"xidlab/variants"
 )
 
 func TestSlicesOfARowAreNeighbours(t *testing.T) {
 	second := good()
 	second.Name = "second"
-	cfg := small(t, []Variant{good(), second}, "txn", "mixed")
+	cfg := small(t, []variants.Variant{good(), second}, "txn", "mixed")
 	groups := plan(&cfg)
 	order := func(seed, round uint64) (names []string) {
 		rng := rand.New(rand.NewPCG(seed, round))
@@ -61,7 +62,7 @@ func TestSlicesOfARowAreNeighbours(t *testing.T) {
 func TestOnlyWhatIsWanted(t *testing.T) {
 	second := good()
 	second.Name = "second"
-	cfg := small(t, []Variant{good(), second}, "txn", "mixed")
+	cfg := small(t, []variants.Variant{good(), second}, "txn", "mixed")
 	cfg.Wanted = func(variant, load string, threads int) bool {
 		return load == "txn" && (variant == "second" || threads == 1)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"xidlab/harness/workload"
 	"xidlab/internal/measured"
+	"xidlab/variants"
 )
 
 // stalling takes 100 ticks a step of two units, and once 100000.
@@ -140,7 +141,7 @@ func (panicking) Step(*workload.Sampler) int { panic("no") }
 
 // TestMeasureResponses measures with real threads.
 func TestMeasureResponses(t *testing.T) {
-	cfg := small(t, []Variant{good()}, "txn", "retain")
+	cfg := small(t, []variants.Variant{good()}, "txn", "retain")
 	setProcs(t, 2)
 	cfg.Rates = []float64{200_000}
 	r := mustMeasure(t, cfg)
@@ -171,7 +172,7 @@ func TestMeasureResponses(t *testing.T) {
 		func(c *Config) { c.Rates = []float64{math.Inf(1)} },
 		func(c *Config) { c.Rates, c.Paced = []float64{1}, true },
 	} {
-		cfg := small(t, []Variant{good()}, "txn")
+		cfg := small(t, []variants.Variant{good()}, "txn")
 		c(&cfg)
 		if _, _, err := measure(t, t.Context(), cfg); err == nil {
 			t.Errorf("%v per second, paced %v: no error", cfg.Rates, cfg.Paced)

@@ -12,6 +12,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
+	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
 
@@ -19,7 +20,7 @@ import (
 func TestResume(t *testing.T) {
 	second := good()
 	second.Name = "second"
-	cfg := small(t, []Variant{good(), second}, "txn", "retain")
+	cfg := small(t, []variants.Variant{good(), second}, "txn", "retain")
 	cfg.Slices, cfg.Explained = 4, true
 	perRound := 0
 	for _, g := range plan(&cfg) {
@@ -96,7 +97,7 @@ func TestResume(t *testing.T) {
 func TestAdopt(t *testing.T) {
 	second, third := good(), good()
 	second.Name, third.Name = "second", "third"
-	cfg := small(t, []Variant{good(), second, third}, "txn", "retain", "mixed")
+	cfg := small(t, []variants.Variant{good(), second, third}, "txn", "retain", "mixed")
 	cfg.Threads = []int{1}
 	groups := plan(&cfg)
 	rowsOf := func(g group, n ...int) (rows []measured.Row) {
@@ -143,7 +144,7 @@ func TestBlend(t *testing.T) {
 }
 
 func TestResumeKeepsAFailure(t *testing.T) {
-	cfg := small(t, []Variant{good(), {"flaky", "", func() core.Manager { return hasty{rwmutex.New()} }}}, "txn")
+	cfg := small(t, []variants.Variant{good(), {Name: "flaky", New: func() core.Manager { return hasty{rwmutex.New()} }}}, "txn")
 	cfg.Threads, cfg.Untimed = []int{1}, true
 	rec := newRecorder(t, t.TempDir(), cfg)
 	for range 2 {

@@ -292,9 +292,6 @@ func (s *schedule) left() (samples int, duration time.Duration) {
 // mode are expected to get their maximum number of samples. A larger budget makes each sample
 // longer.
 func FullBudget(cfg Config) time.Duration {
-	if len(cfg.Modes) == 0 {
-		return 0 // Measure rejects it
-	}
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
 	_, s.rounds = s.bounds()
 	s.base, s.spared = targetWindow, 0
@@ -305,9 +302,6 @@ func FullBudget(cfg Config) time.Duration {
 // LeastBudget returns how long the fewest and shortest samples of cfg are expected to take. [Measure] exceeds a
 // smaller [Config.Budget].
 func LeastBudget(cfg Config) time.Duration {
-	if len(cfg.Modes) == 0 {
-		return 0 // Measure rejects it
-	}
 	cfg.Budget = 0
 	_, duration := newSchedule(&cfg, plan(&cfg), time.Time{}).left()
 	return duration

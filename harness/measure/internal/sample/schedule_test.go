@@ -6,12 +6,13 @@ import (
 	"time"
 
 	"xidlab/harness/workload"
+	"xidlab/variants"
 )
 
 // defaultRun has the shape of xbench run on a machine with the given thread counts.
-func defaultRun(variants int, budget time.Duration, threads ...int) *Config {
+func defaultRun(n int, budget time.Duration, threads ...int) *Config {
 	cfg := &Config{
-		Variants: slices.Repeat([]Variant{good()}, variants), Threads: threads, CPUs: make([]int, slices.Max(threads)), Budget: budget,
+		Variants: slices.Repeat([]variants.Variant{good()}, n), Threads: threads, CPUs: make([]int, slices.Max(threads)), Budget: budget,
 		Modes: []Mode{{true, GCOff}, {false, GCOff}, {true, GCBallast}}, Loads: []workload.Load{idle{}},
 	}
 	for _, l := range workload.All() {
@@ -140,7 +141,7 @@ func TestWeightsChooseTheSamples(t *testing.T) {
 }
 
 func TestStrictBudgetSparesTheOtherModes(t *testing.T) {
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	cfg.Store, cfg.Slices, cfg.Threads, cfg.Modes = true, 0, []int{2}, []Mode{{GC: GCOff}, {GC: GCBallast}}
 	cfg.Budget = LeastBudget(cfg)
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"xidlab/harness/workload"
+	"xidlab/variants"
 )
 
 type laborious struct{ workload.Load }
@@ -12,7 +13,7 @@ type laborious struct{ workload.Load }
 func (laborious) Work() time.Duration { return time.Millisecond }
 
 func TestSamplesOutlastTheWorkOfAllWorkers(t *testing.T) {
-	cfg := small(t, []Variant{good()}, "txn")
+	cfg := small(t, []variants.Variant{good()}, "txn")
 	cfg.Loads, cfg.Store = []workload.Load{laborious{cfg.Loads[0]}}, true
 	cfg.Threads, cfg.CPUs = []int{2, 1000}, []int{0, 1}
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
@@ -24,7 +25,7 @@ func TestSamplesOutlastTheWorkOfAllWorkers(t *testing.T) {
 
 // With shorter samples, the rates of 4,096 workers added up to about twice the true throughput.
 func TestSamplesOutlastTheStepsOfAllWorkers(t *testing.T) {
-	cfg := small(t, []Variant{good()})
+	cfg := small(t, []variants.Variant{good()})
 	cfg.Loads, cfg.Store = []workload.Load{idleStore{}}, true
 	cfg.Threads, cfg.CPUs = []int{256, 4096}, []int{0, 1}
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
