@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -61,6 +62,10 @@ func configure(c *Config) (p *plan, err error) {
 	switch {
 	case len(c.Variants) == 0:
 		err = errors.New("no variants to measure")
+	case slices.ContainsFunc(c.Threads, func(n int) bool { return n < 1 }):
+		err = fmt.Errorf("threads %v: there must be at least 1", c.Threads)
+	case slices.ContainsFunc(c.Rates, func(rate float64) bool { return !(rate > 0) || math.IsInf(rate, 0) }):
+		err = fmt.Errorf("rates of %v per second: give positive ones", c.Rates)
 	case cfg.Budget <= 0:
 		err = fmt.Errorf("-duration %v measures nothing: give a positive one, such as -duration 30s", cfg.Budget)
 	case c.Slices < 0:

@@ -3,6 +3,7 @@ package measure
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"reflect"
 	"runtime"
 	"slices"
@@ -295,6 +296,22 @@ func TestSlowParametersAreAnnouncedOrRefused(t *testing.T) {
 		} else if d := p.expected(new(measured.Run)); !strings.HasPrefix(d.String(), c.expected) ||
 			strings.Contains(fmt.Sprint(p.notes), "far longer") != c.overruns {
 			t.Errorf("%+v: %v, with the notes %q", c, d, p.notes)
+		}
+	}
+}
+
+// These are the mistakes that no command line can make.
+func TestConfigIsChecked(t *testing.T) {
+	for want, spoil := range map[string]func(*Config){
+		"no variants":     func(c *Config) { c.Variants = nil },
+		"at least 1":      func(c *Config) { c.Threads = []int{0} },
+		"rates of [0]":    func(c *Config) { c.Rates = []float64{0} },
+		"rates of [+Inf]": func(c *Config) { c.Rates = []float64{math.Inf(1)} },
+	} {
+		c := configOf(t, twoCPUs, "")
+		spoil(c)
+		if _, err := configure(c); exit.Code(err) != exit.Usage || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
 		}
 	}
 }

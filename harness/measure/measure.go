@@ -89,9 +89,11 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 	return s.run(ctx)
 }
 
-// Defaults describes the defaults of four options, for their help.
-func Defaults() (duration, endure, goroutines, rows string) {
-	return fmt.Sprintf("about %v, plus %v per -threads entry after the second;\n\twith -quick %v, or %v for selected "+
+// Defaults returns the Duration and the Rows of a full run. For their help, it also describes the defaults of the four
+// options that depend on others.
+func Defaults() (usual Config, duration, endure, goroutines, rows string) {
+	usual = Config{Duration: new(usualDuration), Rows: new(oltp.DefaultRows)}
+	return usual, fmt.Sprintf("about %v, plus %v per -threads entry after the second;\n\twith -quick %v, or %v for selected "+
 			"workloads;\n\twith -costs %v, with both %v, with -pace %v", usualDuration, threadCountDuration,
 			quickFullDuration, quickDuration, costsDuration, quickCostsDuration, pacedDuration),
 		fmt.Sprintf("%v; with -quick %v", endurance, quickEndurance),

@@ -37,7 +37,7 @@ func newRunFlags() (*runFlags, *flag.FlagSet) {
 	fs := flagset.New("run")
 	f := &runFlags{set: fs}
 	f.with.Define(fs)
-	duration, endure, goroutines, rows := measure.Defaults()
+	usual, duration, endure, goroutines, rows := measure.Defaults()
 	fs.StringVar(&f.resume, "resume", "", "continue the interrupted run in `FILE` with its original flags")
 	fs.BoolVar(&f.cfg.Quick, "quick", false, "a first look: short stages, few samples and a smaller store;\n"+
 		"\tthe microbenchmarks run only pinned and with the Go GC off")
@@ -54,8 +54,9 @@ func newRunFlags() (*runFlags, *flag.FlagSet) {
 	flagset.List(fs, &f.threads, "threads", "thread counts, `N,...` (default: about five from 1 to the number of\n"+
 		"\tCPUs or the CPU quota; for selected workloads every power of two)")
 	flagset.List(fs, &f.cpus, "cpus", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
-	f.cfg.Duration = fs.Duration("duration", 0, "time budget for the samples; exceeded if their minimum takes longer\n\t"+
-		"(default: "+duration+")")
+	f.cfg.Duration = fs.Duration("duration", *usual.Duration,
+		"time budget for the samples; exceeded if their minimum takes longer\n\t"+
+			"(default: "+duration+")")
 	fs.IntVar(&f.cfg.Slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
 	fs.Uint64Var(&f.cfg.Seed, "seed", 1, "seed for the workloads and the order of samples")
 	fs.BoolVar(&f.json, "json", false, "print the results as JSON instead of text")
@@ -65,7 +66,7 @@ func newRunFlags() (*runFlags, *flag.FlagSet) {
 	fs.Var(&f.pinned, "pinned", "pin workers to CPUs: true, false or both (default: both; true with\n\t-quick; false if the system does not permit pinning)")
 	fs.BoolVar(&f.check, "check", true, "check each variant briefly first; -check=false skips that")
 	f.cfg.Store = fs.Bool("store", true, "measure YCSB and TPC-B on an MVCC store; -store=false skips that")
-	f.cfg.Rows = fs.Int("rows", 0, "the store has `N` rows (default: "+rows+")")
+	f.cfg.Rows = fs.Int("rows", *usual.Rows, "the store has `N` rows (default: "+rows+")")
 	fs.Func("endure", "length of each variant's endurance run, a `DURATION` such as 10m;\n\t"+
 		"0 skips it (default: "+endure+")", f.setEndure)
 	f.cfg.Goroutines = fs.Int("goroutines", 0, "the endurance run has `N` goroutines\n\t(default: "+goroutines+")")

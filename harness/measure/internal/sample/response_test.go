@@ -167,17 +167,6 @@ func TestMeasureResponses(t *testing.T) {
 	if rows == 0 {
 		t.Error("no rows")
 	}
-	for _, c := range []func(*Config){
-		func(c *Config) { c.Rates = []float64{0} },
-		func(c *Config) { c.Rates = []float64{math.Inf(1)} },
-		func(c *Config) { c.Rates, c.Paced = []float64{1}, true },
-	} {
-		cfg := small(t, []variants.Variant{good()}, "txn")
-		c(&cfg)
-		if _, _, err := measure(t, t.Context(), cfg); err == nil {
-			t.Errorf("%v per second, paced %v: no error", cfg.Rates, cfg.Paced)
-		}
-	}
 }
 
 func TestTypicalResponseIgnoresOneStall(t *testing.T) {
