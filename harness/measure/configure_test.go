@@ -59,7 +59,8 @@ func TestDefaultRunHasRoomForAllVariants(t *testing.T) {
 	}
 }
 
-// The budgets are those with which package sample tests its schedule, less the stages of the variants with only sessions.
+// The budgets are those with which package sample tests its schedule, less the stages of the variants with only
+// sessions.
 func TestDefaultRunOnTopologies(t *testing.T) {
 	for _, c := range []struct {
 		cpus, siblings, goroutines int
