@@ -166,7 +166,7 @@ func flagsOf(args []string) map[string]string {
 		args = args[1:]
 		name, isFlag := strings.CutPrefix(arg, "-")
 		if !isFlag {
-			if baseOf(arg) == arg { // an input
+			if baseOf(arg) == arg && !strings.HasPrefix(arg, "./") { // an input, but no package, which may move
 				flags[""] += arg + " "
 			}
 			continue

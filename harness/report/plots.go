@@ -31,6 +31,8 @@ type PlotConfig struct {
 	Log             io.Writer // gets the tables of the runs, and the path of each file
 }
 
+const slideShape = "16:9"
+
 type plotting struct {
 	PlotConfig
 	*Stored
@@ -165,7 +167,7 @@ func (f *plotting) drawOne(files []string, runs []*measured.Run) error {
 	if f.extension() == ".pdf" || strings.HasPrefix(f.Kinds[0], "sweep") || f.selects() {
 		c, legible = f.inHeadlineMode(runs[0], c).Slide()
 	} else {
-		f.note("for a 16:9 slide, add -mode " + headlineMode)
+		f.note("for a " + slideShape + " slide, add -mode " + headlineMode)
 	}
 	if err := c.WriteFile(f.Out); err != nil {
 		return exit.EnvironmentError(err)

@@ -13,7 +13,6 @@ import (
 
 	"context"
 
-	"xidlab/cli/internal/command/base"
 	"xidlab/core"
 	"xidlab/harness/check"
 	"xidlab/harness/measure/workloads"
@@ -49,7 +48,7 @@ func TestRunBeginsWithAnAnswer(t *testing.T) {
 	contains(t, out, "speed-up over rwmutex", "on autocommit at 1 thread")
 	contains(t, out, "\nplot     "+strings.TrimSuffix(page, ".html")+"-scorecard.svg\n")
 	contains(t, log, "left out of the report", damaged)
-	if _, err := os.Stat(base.PlotBase(first) + ".html"); err == nil {
+	if _, err := os.Stat(result.Stem(first) + ".html"); err == nil {
 		t.Error("-plots=false wrote a report")
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/command/base"
 	"xidlab/core"
 	"xidlab/internal/exit"
+	"xidlab/internal/inspect"
 	"xidlab/variants"
 	"xidlab/variants/hekaton"
 )
@@ -17,7 +17,7 @@ func withRivals(t *testing.T, more ...variants.Variant) func(line string, code i
 	return func(line string, code int, want ...string) string {
 		t.Helper()
 		inv := testInvocation(nil, nil)
-		inv.Variants = append(base.OwnVariants[:len(base.OwnVariants):len(base.OwnVariants)], more...)
+		inv.Variants = append(inspect.Own[:len(inspect.Own):len(inspect.Own)], more...)
 		return inv.says(t, line, code, want...)
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/internal/build"
+	"xidlab/internal/inspect"
 	"xidlab/internal/parameter"
 	"xidlab/variants"
 )
@@ -41,7 +42,7 @@ func (inv *Invocation) WithParameters(all []variants.Variant, names []string) (l
 			switch i := parameter.Match(name, namesOf(all)); {
 			case i >= 0:
 				v = all[i]
-			case BuiltIn(design):
+			case inspect.BuiltIn(design):
 				if v, err = variants.Find(name); err != nil {
 					return nil, err
 				}

@@ -78,5 +78,3 @@ func CheckSave(fs *flag.FlagSet, others ...string) error {
 
 // ResultsDir is where results go unless -o says otherwise.
 const ResultsDir = "results"
-
-var PlotBase = result.Stem

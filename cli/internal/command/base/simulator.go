@@ -62,8 +62,8 @@ func BuildSimulator(ctx context.Context, inv *Invocation, f *SimulatorFlags) (*p
 // choose returns the designs to compile, and the names of the variants to simulate.
 func (f *SimulatorFlags) choose(ctx context.Context, inv *Invocation, m *build.Module, requests []build.Request) ([]build.Design, []string, error) {
 	// The simulator is a program of its own, which has only the variants of xidlab and of -with.
-	compiledIn := slices.DeleteFunc(slices.Clone(inv.Variants), BuiltIn)
-	inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool { return !BuiltIn(v) })
+	compiledIn := slices.DeleteFunc(slices.Clone(inv.Variants), inspect.BuiltIn)
+	inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool { return !inspect.BuiltIn(v) })
 	if f.Variant == "" && !f.Work { // the waits of pipeline are slow to simulate, so it must be named
 		inv.Variants = slices.DeleteFunc(inv.Variants, inspect.HasTimestamps)
 	}

@@ -50,14 +50,11 @@ func HasVariant(list []variants.Variant, name string) bool {
 // WithoutNamesakes drops each built-in variant with only sessions whose name another variant has. These names are not
 // reserved, since a program may have used one before xidlab did.
 func WithoutNamesakes(list []variants.Variant) []variants.Variant {
-	others := slices.DeleteFunc(slices.Clone(list), BuiltIn)
+	others := slices.DeleteFunc(slices.Clone(list), inspect.BuiltIn)
 	return slices.DeleteFunc(slices.Clone(list), func(v variants.Variant) bool {
-		return BuiltIn(v) && HasVariant(variants.SessionsOnly, v.Name) && HasVariant(others, v.Name)
+		return inspect.BuiltIn(v) && HasVariant(variants.SessionsOnly, v.Name) && HasVariant(others, v.Name)
 	})
 }
-
-// OwnVariants are those of xbench itself.
-var OwnVariants, BuiltIn = inspect.Own, inspect.BuiltIn
 
 // ChosenVariants returns the variants that a -variant flag selects.
 func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
@@ -75,7 +72,7 @@ func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
 	}
 	chosen := slices.Clone(inv.Variants)
 	switch {
-	case err != nil && inv.Stock && len(inv.Variants) == len(OwnVariants):
+	case err != nil && inv.Stock && len(inv.Variants) == len(inspect.Own):
 		return nil, fmt.Errorf("%w (-with PACKAGE adds your own)", err)
 	case err != nil:
 		return nil, err
@@ -83,7 +80,7 @@ func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
 		chosen, err = inv.WithParameters(chosen, names)
 	}
 	for i, v := range chosen {
-		if v.New != nil && !BuiltIn(v) {
+		if v.New != nil && !inspect.BuiltIn(v) {
 			mistakes, err := inspect.Try(v)
 			if design := parameter.Base(v.Name); i == 0 || design != parameter.Base(chosen[i-1].Name) {
 				for _, mistake := range mistakes {

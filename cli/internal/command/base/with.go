@@ -65,7 +65,7 @@ func (inv *Invocation) AddDesigns(ctx context.Context, m *build.Module, requests
 		d, err := m.Find(ctx, r)
 		// The names of the sessions-only variants are not reserved. A design with such a name replaces that variant.
 		inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool {
-			return v.Name == d.Variant && BuiltIn(v) && HasVariant(variants.SessionsOnly, v.Name)
+			return v.Name == d.Variant && inspect.BuiltIn(v) && HasVariant(variants.SessionsOnly, v.Name)
 		})
 		switch {
 		case err != nil:

@@ -7,7 +7,6 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/predict"
 	"xidlab/harness/check"
 	"xidlab/harness/check/survey"
 	"xidlab/harness/gate"

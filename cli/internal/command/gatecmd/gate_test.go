@@ -15,8 +15,8 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/limits"
 	"xidlab/internal/exit"
+	"xidlab/internal/limits"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
 )

@@ -15,6 +15,7 @@ import (
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
 	"xidlab/internal/host"
+	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
 )
 
@@ -34,7 +35,7 @@ func Command(inv *base.Invocation) *flagset.Command {
 			var own []string
 			all := inv.Resolved(inv.Variants)
 			for _, v := range all {
-				if base.BuiltIn(v) {
+				if inspect.BuiltIn(v) {
 					own = append(own, v.Name)
 				}
 			}

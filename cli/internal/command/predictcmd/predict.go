@@ -210,10 +210,10 @@ func presentPrediction(inv *base.Invocation, f *predictFlags, file *evidence.Fil
 			for i, c := range slides {
 				slides[i], _ = c.Slide()
 			}
-			plots, err = plot.Write(slides, base.PlotBase(path))
+			plots, err = plot.Write(slides, result.Stem(path))
 		}
 		if len(plots) > 0 {
-			paths += fmt.Sprintf("plots    %s-*.svg and .png, %d files\n", base.PlotBase(path), len(plots))
+			paths += fmt.Sprintf("plots    %s-*.svg and .png, %d files\n", result.Stem(path), len(plots))
 		}
 	}
 	if f.json {

@@ -6,10 +6,10 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/checkcmd"
 	"xidlab/cli/internal/command/flagset"
-	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/check"
 	"xidlab/harness/measure"
+	"xidlab/harness/result"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
@@ -45,7 +45,7 @@ func configure(inv *base.Invocation, f *runFlags) (c measure.Config, err error) 
 	}
 	c.Designs, c.Command = base.DesignsOf(inv.Known()), append([]string{"xbench"}, inv.Args...)
 	c.Machine, c.Check, c.Display = inv.Machine, inv.Check, render.NewProgress(inv.Log)
-	c.Judge = func(r *measured.Run, file string) *measured.Run { return saved.Judged(inv, r, file) }
+	c.Judge = func(r *measured.Run, file string) *measured.Run { return inv.Stored().Judged(r, file) }
 	if f.check {
 		c.Recording = func(top pin.Topology, file string) (check.Config, error) {
 			base.NoteResults(file) // a crash then counts as a failed check
@@ -54,7 +54,7 @@ func configure(inv *base.Invocation, f *runFlags) (c measure.Config, err error) 
 				settings.Pinned = flagset.PinnedFalse
 			}
 			cfg, _, err := checkcmd.Configure(inv, settings, top) // its notes name fallbacks that leave the check sound
-			cfg.Dir = base.PlotBase(file) + "-violations"
+			cfg.Dir = result.Stem(file) + "-violations"
 			return cfg, err
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"xidlab/cli/internal/command/base"
-	"xidlab/cli/internal/command/saved"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/report"
 	"xidlab/harness/report/plot"
@@ -30,7 +29,7 @@ type output struct {
 // present writes the report and the plots if draw is set, and then prints the run.
 // Files come first, so a slow or closed standard output loses none of them.
 func present(inv *base.Invocation, out output, rec *result.Recorder, draw bool) error {
-	r, stem := rec.Run(), base.PlotBase(rec.JSONPath())
+	r, stem := rec.Run(), result.Stem(rec.JSONPath())
 	paths := "results  " + rec.JSONPath() + "\n"
 	if out.details {
 		paths += "         " + rec.BenchPath() + "  (for benchstat -col /variant)\n"
@@ -38,8 +37,8 @@ func present(inv *base.Invocation, out output, rec *result.Recorder, draw bool) 
 	var answer []string
 	var fileErr error
 	if out.costs == nil && len(r.Measured()) > 0 {
-		files := append(saved.Evidence(inv, stem), report.File{Path: rec.JSONPath(), Run: r})
-		page, err := report.New(files, report.Options{Variants: saved.Described(inv.Known()), Only: verdict.Variants(r)})
+		files := append(inv.Stored().Beside(stem), report.File{Path: rec.JSONPath(), Run: r})
+		page, err := report.New(files, report.Options{Variants: inv.Known(), Only: verdict.Variants(r)})
 		if fileErr = err; err == nil {
 			for _, sentence := range page.Answer {
 				answer = append(answer, sentence.Plain())
