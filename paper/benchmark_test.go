@@ -120,7 +120,7 @@ func TestMeasureBenchmark(t *testing.T) {
 	testsize.Compiles(t)
 	root := t.TempDir()
 	put(t, root, "go.mod", "module xidlab\n\ngo 1.26\n")
-	put(t, root, "harness/measure/oltp/a_test.go", `package oltp
+	put(t, root, "harness/internal/oltp/a_test.go", `package oltp
 import ("flag"; "os"; "testing")
 var _ = flag.String("rivals", "", "")
 func BenchmarkRivals(b *testing.B) {
@@ -139,7 +139,7 @@ func BenchmarkRivals(b *testing.B) {
 			t.Errorf("%q: exit code %d\n%s\n%s", args, code, &out, text)
 		}
 	}
-	put(t, root, "harness/measure/oltp/output", rivalsOutput)
+	put(t, root, "harness/internal/oltp/output", rivalsOutput)
 	cpus := len(pin.ReadTopology().Order())
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cpus + 1))
 	call(exitOK, "", "0.870")
@@ -147,14 +147,14 @@ func BenchmarkRivals(b *testing.B) {
 	if err != nil || f.Env.GOMAXPROCS != cpus {
 		t.Errorf("%+v, %v; want the %d CPUs that xbench records, whatever GOMAXPROCS is", f, err, cpus)
 	}
-	if page := get(t, root, "results/README.md"); !strings.Contains(page, "`go test ./harness/measure/oltp -run=- ") {
+	if page := get(t, root, "results/README.md"); !strings.Contains(page, "`go test ./harness/internal/oltp -run=- ") {
 		t.Errorf("the command is missing from\n%s", page)
 	}
-	if err := os.Remove(filepath.Join(root, "harness/measure/oltp/output")); err != nil {
+	if err := os.Remove(filepath.Join(root, "harness/internal/oltp/output")); err != nil {
 		t.Fatal(err)
 	}
 	call(exitEnvironment, "it failed", "0.870", "-anew")
 	call(exitOK, "exists", "0.870")
-	put(t, root, "harness/measure/oltp/output", strings.ReplaceAll(rivalsOutput, "0.8700", "0.8650"))
+	put(t, root, "harness/internal/oltp/output", strings.ReplaceAll(rivalsOutput, "0.8700", "0.8650"))
 	call(exitOK, "", "0.865", "-anew")
 }

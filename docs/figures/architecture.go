@@ -17,7 +17,7 @@ var stages = []struct {
 	}},
 	{"checks, measurements", []block{
 		{"checks", []string{"harness/check/internal/linear", "harness/explore"}},
-		{"measurements", []string{"harness", "harness/measure/oltp"}},
+		{"measurements", []string{"harness", "harness/internal/oltp"}},
 	}},
 	{"files", []block{
 		{"evidence", []string{"internal/evidence"}},

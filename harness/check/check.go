@@ -12,7 +12,7 @@ import (
 	"io"
 	"time"
 
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/sched"

@@ -14,7 +14,7 @@ import (
 	"xidlab/harness/check/internal/scale"
 	"xidlab/harness/check/internal/stress"
 	"xidlab/harness/trace"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"

@@ -11,7 +11,7 @@ import (
 	"xidlab/harness/check/internal/scale"
 	"xidlab/harness/check/internal/stress"
 	"xidlab/harness/check/script"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/exit"
 	"xidlab/variants"
 )

@@ -11,7 +11,7 @@ import (
 	"xidlab/harness/check/internal/history"
 	"xidlab/harness/check/internal/stress"
 	"xidlab/harness/check/script"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/spectest"

@@ -6,7 +6,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // excerptOps is about as many operations of a trace as one short recording replays.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/measure/workloads"
 	"xidlab/internal/build"
 	"xidlab/internal/test/testsize"

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"xidlab/harness/gate/internal/experiment"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/measure/workloads"
 	"xidlab/internal/build"
 	"xidlab/variants"

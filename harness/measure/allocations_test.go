@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"xidlab/harness/verdict/costs"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/invariants"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"xidlab/harness/check"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/variants"

@@ -14,7 +14,7 @@ import (
 
 	"xidlab/harness/measure/internal/endure"
 	"xidlab/harness/measure/internal/sample"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/host"
 	"xidlab/internal/inspect"

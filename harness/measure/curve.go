@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"xidlab/harness/measure/internal/sample"
-	"xidlab/harness/measure/oltp"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/stats"
 )
 

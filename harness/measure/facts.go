@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"xidlab/core"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"

@@ -4,10 +4,10 @@ import (
 	"slices"
 
 	"xidlab/harness/measure/internal/sample"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
 	"xidlab/variants"

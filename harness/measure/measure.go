@@ -12,7 +12,7 @@ import (
 	"xidlab/harness/measure/internal/endure"
 	"xidlab/harness/measure/internal/fitness"
 	"xidlab/harness/measure/internal/sample"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/result"
 	"xidlab/internal/evidence"
 	"xidlab/internal/host"

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/internal/lifecycle"
 	"xidlab/variants"
 )

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"xidlab/harness/measure/internal/sample"
-	"xidlab/harness/measure/oltp"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"
 )

@@ -16,7 +16,7 @@ import (
 	"xidlab/harness/measure/internal/sample"
 	"xidlab/harness/result"
 	"xidlab/harness/verdict"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"

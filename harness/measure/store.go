@@ -6,9 +6,9 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/measure/internal/sample"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/verdict"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/stats"
 	"xidlab/variants"

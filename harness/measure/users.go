@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"

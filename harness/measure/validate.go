@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/internal/inspect"
 	"xidlab/variants"
 )

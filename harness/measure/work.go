@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/verdict"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"
 )

@@ -17,7 +17,7 @@ import (
 	"xidlab/harness/predict/internal/study"
 	"xidlab/harness/predict/profile"
 	"xidlab/harness/predict/testdata/lengthened"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/evidence"
 	"xidlab/internal/stats"
 )

@@ -16,7 +16,7 @@ import (
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/predict/internal/study"
 	"xidlab/harness/predict/profile"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"

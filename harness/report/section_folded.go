@@ -3,9 +3,9 @@ package report
 import (
 	"slices"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/verdict"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/measured"
 )
 

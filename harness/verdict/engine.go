@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/measure/oltp"
-	"xidlab/harness/measure/oltp/cpuwork"
+	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/oltp/cpuwork"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )

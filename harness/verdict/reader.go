@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/verdict/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/verdict/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"

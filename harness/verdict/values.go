@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )

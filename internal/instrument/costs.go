@@ -17,7 +17,7 @@ import (
 // simulated are the packages of xidlab that run on the simulated machine.
 var simulated = []string{
 	"xidlab/core", "xidlab/variants", "xidlab/internal/ledger", "xidlab/internal/sync",
-	"xidlab/harness/workload", "xidlab/harness/mvcc", "xidlab/harness/trace/replay",
+	"xidlab/harness/internal/workload", "xidlab/harness/mvcc", "xidlab/harness/trace/replay",
 }
 
 // simulatedFunctions are replaced in addition to those of substituteFor.

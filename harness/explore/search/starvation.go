@@ -11,7 +11,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/coretest/starvation"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"

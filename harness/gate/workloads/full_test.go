@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )

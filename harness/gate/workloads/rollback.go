@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"xidlab/core"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // sessionRollback is the workload "rollback" through sessions, so that every kind of manager can run it.

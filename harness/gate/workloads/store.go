@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"xidlab/harness/measure/oltp"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/workload"
 )
 
 // onStore times commits in the store. Its workers yield to each other and to the vacuum, which is slow on a locked

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"testing"
 
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // limited commits 8 transactions in every third step, until none is left.

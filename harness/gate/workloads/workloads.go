@@ -11,10 +11,10 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/affinity"
 	"xidlab/internal/pin"
 )

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"xidlab/harness/check"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/measure/oltp"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"

@@ -9,7 +9,7 @@ import (
 
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // Loads returns the workloads of a command's flags -workload, -trace and -pace.

@@ -8,7 +8,7 @@ import (
 
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/machine/live"
 	"xidlab/variants"

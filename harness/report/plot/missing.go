@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/internal/measured"
 )
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/format"

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/format"

@@ -5,7 +5,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/trace"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // checkRoom returns an error if the workers could exceed m's limit of open transactions.

@@ -13,7 +13,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/trace"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // A Load replays a trace as a [workload.Load]. The sessions are distributed over the workers, and each

@@ -12,7 +12,7 @@ import (
 	"xidlab/core/spec"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/test/spectest"
 )
 

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // Builtin is the name of the replay of [trace.Pgbench].

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"xidlab/core"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // register registers a transaction, and takes its snapshot. It draws the xid that

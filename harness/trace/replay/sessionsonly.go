@@ -5,7 +5,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/trace"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // needsPlainCalls reports whether the trace has savepoints or serializable transactions.

@@ -7,7 +7,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/trace"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/rank"
 	"xidlab/internal/format"

@@ -2,7 +2,7 @@ package record
 
 import (
 	"xidlab/core"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // Manager returns the manager to start a [workload.Load] on. The load's own calls are

@@ -10,7 +10,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/spec"
 	"xidlab/harness/check/internal/history"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/pin"
 	"xidlab/variants/rwmutex"
 )

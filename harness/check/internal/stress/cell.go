@@ -12,7 +12,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/check/internal/history"
 	"xidlab/harness/check/internal/record"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/affinity"
 	"xidlab/internal/calllog"
 	"xidlab/internal/lifecycle"

@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // TestPairs: each load comes once in each mode, and once before any comes twice.

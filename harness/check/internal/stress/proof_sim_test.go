@@ -13,7 +13,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/check/internal/history"
 	"xidlab/harness/check/internal/linear"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"
 	"xidlab/internal/test/mutationtest"

@@ -10,7 +10,7 @@ import (
 	"xidlab/harness/check/internal/record"
 	"xidlab/harness/check/internal/recorder"
 	"xidlab/harness/check/script"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // A Script is one of package script as a [workload.Load]. It runs only on the manager that

@@ -8,8 +8,8 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/coretest"
-	"xidlab/harness/measure/oltp"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/workload"
 	"xidlab/variants"
 )
 

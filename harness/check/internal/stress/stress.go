@@ -15,7 +15,7 @@ import (
 	"xidlab/harness/check/internal/linear"
 	"xidlab/harness/check/internal/record"
 	"xidlab/harness/check/script"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/format"
 )
 

@@ -17,7 +17,7 @@ import (
 	"xidlab/harness/check/internal/record"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/affinity"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"

@@ -3,7 +3,7 @@ package sample
 import (
 	"time"
 
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/variants"

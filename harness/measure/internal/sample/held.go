@@ -8,7 +8,7 @@ import (
 	"runtime/metrics"
 	"time"
 
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/format"
 )
 

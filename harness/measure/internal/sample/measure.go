@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"xidlab/harness/result"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"

@@ -15,7 +15,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/result"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/affinity"
 	"xidlab/internal/exit"
 	"xidlab/internal/host"

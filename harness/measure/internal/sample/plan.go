@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/measured"
 )
 

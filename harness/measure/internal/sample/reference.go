@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 
 	"xidlab/core"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/measured"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/variants"
 )
 

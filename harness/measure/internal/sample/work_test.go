@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/variants"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"xidlab/core"
-	"xidlab/harness/measure/oltp/cpuwork"
+	"xidlab/harness/internal/oltp/cpuwork"
 	"xidlab/variants/epoch"
 )
 

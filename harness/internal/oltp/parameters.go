@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/measure/oltp/cpuwork"
+	"xidlab/harness/internal/oltp/cpuwork"
 	"xidlab/internal/parameter"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 )
 
 // The replay chooses its calls by whether the manager has only sessions.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"xidlab/harness/mvcc"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // RetainedVersions names the metric of a workload with the parameter hold. It counts the old versions that the store

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/measure/oltp/cpuwork"
+	"xidlab/harness/internal/oltp/cpuwork"
 )
 
 // Every operation of a transaction does its share of the work, whatever the time says.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/measure/oltp/cpuwork"
+	"xidlab/harness/internal/oltp/cpuwork"
 	"xidlab/internal/test/spectest"
 	"xidlab/internal/test/varianttest"
 	"xidlab/variants"

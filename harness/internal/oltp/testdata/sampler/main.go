@@ -15,11 +15,11 @@ import (
 	"errors"
 
 	"xidlab/core"
-	"xidlab/harness/measure/oltp"
-	"xidlab/harness/measure/oltp/internal/free"
+	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/oltp/internal/free"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/variants"
 )
 

@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"xidlab/harness/measure/oltp/cpuwork"
+	"xidlab/harness/internal/oltp/cpuwork"
 	"xidlab/internal/parameter"
 )
 

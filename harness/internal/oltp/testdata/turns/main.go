@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"xidlab/harness/measure/oltp"
+	"xidlab/harness/internal/oltp"
 	"xidlab/variants"
 )
 

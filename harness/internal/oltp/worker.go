@@ -5,9 +5,9 @@ import (
 	"runtime"
 	"time"
 
-	"xidlab/harness/measure/oltp/cpuwork"
+	"xidlab/harness/internal/oltp/cpuwork"
 	"xidlab/harness/mvcc"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 // stepTransactions is the number of transactions that a step attempts.

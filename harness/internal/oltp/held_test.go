@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 	"xidlab/variants/epoch"

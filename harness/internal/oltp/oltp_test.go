@@ -8,7 +8,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/mvcc"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 	"xidlab/variants/epoch"

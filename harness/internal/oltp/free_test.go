@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/measure/oltp/internal/free"
+	"xidlab/harness/internal/oltp/internal/free"
 )
 
 // The unsafe manager is a bound only if the store does its usual work on it. One worker cannot lose an update.

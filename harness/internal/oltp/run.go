@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/measure/oltp/cpuwork"
+	"xidlab/harness/internal/oltp/cpuwork"
 	"xidlab/harness/mvcc"
-	"xidlab/harness/workload"
+	"xidlab/harness/internal/workload"
 )
 
 const accounts, tellers, branches, history = "accounts", "tellers", "branches", "history"
