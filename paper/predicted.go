@@ -121,7 +121,7 @@ func limitsTable(_ *cells, f *file, _ *call, _ style) grid {
 	}
 	longest := evidence.Longest(all[0])
 	endsEarly := func(c evidence.Curve) bool { return len(c.Points) < len(longest.Points) }
-	g := gridOf(report.LimitsTable(slices.DeleteFunc(slices.Clone(all[0]), endsEarly)), "")
+	g := gridOf(report.LimitsTable(slices.DeleteFunc(slices.Clone(all[0]), endsEarly)))
 	g.note = "Predicted for " + format.Code(longest.Workload) + ", not measured. Curves that end early are left out."
 	return g
 }

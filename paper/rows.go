@@ -206,9 +206,9 @@ var rowVerbs = map[string]verb{
 	}),
 	"over": {"over WORKLOAD,WORKLOAD VARIANT ...: time in the first over that in the second, median of pairs of a round", (*engine).over},
 
-	"ratio": pairVerb("ratio", func(l compare.Line, s style) (float64, string) { return l.Ratio, s.number(l.Ratio) }),
-	"times": pairVerb("times", func(l compare.Line, s style) (float64, string) { return 1 / l.Ratio, s.number(1 / l.Ratio) }),
-	"interval": pairVerb("interval", func(l compare.Line, s style) (float64, string) {
+	"ratio": pairVerb("ratio", func(l compare.Ratio, s style) (float64, string) { return l.Ratio, s.number(l.Ratio) }),
+	"times": pairVerb("times", func(l compare.Ratio, s style) (float64, string) { return 1 / l.Ratio, s.number(1 / l.Ratio) }),
+	"interval": pairVerb("interval", func(l compare.Ratio, s style) (float64, string) {
 		return l.Ratio, s.number(l.Lo) + " to " + s.number(l.Hi)
 	}),
 }
@@ -284,7 +284,7 @@ func (e *engine) over(c *call, s style) (value, error) {
 }
 
 // pairVerb is a verb about two variants in one row.
-func pairVerb(name string, of func(l compare.Line, s style) (float64, string)) verb {
+func pairVerb(name string, of func(l compare.Ratio, s style) (float64, string)) verb {
 	return verb{name + " " + pairUsage, func(e *engine, c *call, s style) (value, error) {
 		l, path, err := e.compare(c)
 		if err != nil {
@@ -295,35 +295,28 @@ func pairVerb(name string, of func(l compare.Line, s style) (float64, string)) v
 		}
 		num, text := of(l, s)
 		v := numValue(num, text, path)
-		if short(l) {
-			v.doubt = l.Why
-		}
+		v.doubt = l.TooFew
 		return v, nil
 	}}
-}
-
-// short reports whether a comparison has no interval.
-func short(l compare.Line) bool {
-	return l.Verdict == compare.Undecided && strings.HasPrefix(l.Why, "need at least")
 }
 
 // twoVariants matches A/B, where each may have parameters.
 var twoVariants = regexp.MustCompile(`^(.+)/([^/=]+(?:/.*)?)$`)
 
 // compare compares the time of A with that of B, by pairs.
-func (e *engine) compare(c *call) (compare.Line, string, error) {
+func (e *engine) compare(c *call) (compare.Ratio, string, error) {
 	f := filterOf(c)
 	if err := c.want("a workload", "two variants, A/B"); err != nil {
-		return compare.Line{}, "", err
+		return compare.Ratio{}, "", err
 	}
 	sides := twoVariants.FindStringSubmatch(c.args[1])
 	if sides == nil {
-		return compare.Line{}, "", fmt.Errorf("%s compares two variants: A/B, not %q", c.verb, c.args[1])
+		return compare.Ratio{}, "", fmt.Errorf("%s compares two variants: A/B, not %q", c.verb, c.args[1])
 	}
 	f.workload = c.args[0]
 	file, err := e.store.runOf(f.in)
 	if err != nil {
-		return compare.Line{}, "", err
+		return compare.Ratio{}, "", err
 	}
 	l, err := e.pair(file, f, sides[1], sides[2])
 	return l, file.path, err
@@ -331,24 +324,22 @@ func (e *engine) compare(c *call) (compare.Line, string, error) {
 
 // pair compares A with B in the row that f chooses. All comparisons of the texts
 // hold together with the usual confidence.
-func (e *engine) pair(file *file, f filter, a, b string) (l compare.Line, err error) {
+func (e *engine) pair(file *file, f filter, a, b string) (l compare.Ratio, err error) {
 	var names [2]string
+	var rows [2]*measured.Row
 	for i, variant := range []string{a, b} {
 		f.variant = variant
 		row, err := f.pick(file.run)
 		if err != nil {
 			return l, fmt.Errorf("%s: %w", file.path, err)
 		}
-		names[i] = regexp.QuoteMeta(row.Name())
+		rows[i], names[i] = row, row.Name()
 	}
 	e.compared[min(names[0], names[1])+" "+max(names[0], names[1])+" "+file.path] = true
-	o := compare.DefaultOptions().Share(len(e.compared))
-	o.Rows = regexp.MustCompile("^(?:" + names[0] + "|" + names[1] + ")$")
-	found, err := compare.Variants(file.run, b, a, o)
-	if err != nil {
-		return l, fmt.Errorf("%s: %w", file.path, err)
+	if l, err = compare.Pair(file.run, rows[0], rows[1], len(e.compared)); err != nil {
+		err = fmt.Errorf("%s: %w", file.path, err)
 	}
-	return found.Lines[0], nil
+	return l, err
 }
 
 func (e *engine) judgeRows(list []string, quoted []bool) (verdict, error) {
@@ -368,8 +359,8 @@ func (e *engine) judgeRows(list []string, quoted []bool) (verdict, error) {
 	}
 	s := style{digits: 3}
 	found := fmt.Sprintf("%s, %d pairs: the ratio of times is %s, between %s and %s", strings.Join(list[1:], " "), l.N, s.number(l.Ratio), s.number(l.Lo), s.number(l.Hi))
-	if short(l) {
-		found += ": " + l.Why
+	if l.TooFew != "" {
+		found += ": " + l.TooFew
 	}
-	return verdict{holds: !short(l) && l.Hi < 1, found: found, from: []string{path}}, nil
+	return verdict{holds: l.TooFew == "" && l.Hi < 1, found: found, from: []string{path}}, nil
 }

@@ -134,7 +134,7 @@ func (c *cells) ratio(f *file, workload, variant, baseline string, threads int) 
 	}
 	text := "(" + style{digits: 2}.number(l.Ratio) + ")"
 	switch {
-	case short(l):
+	case l.TooFew != "":
 		c.doubt = true
 		return text + "†"
 	case l.Hi < 1:
@@ -246,26 +246,7 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 
 // evidenceTable is the table that the report has for the same evidence. The option variant selects rows.
 func evidenceTable(_ *cells, f *file, c *call, s style) grid {
-	t := report.EvidenceTable(f.evidence, s.percent)
-	if t == nil {
-		return grid{}
-	}
-	return gridOf(t, c.opt("variant"))
+	return gridOf(report.EvidenceTable(f.evidence, s.percent, c.opt("variant")))
 }
 
-// gridOf returns the rows of one variant, or all rows for "".
-func gridOf(t *report.Table, variant string) (g grid) {
-	for _, c := range t.Columns {
-		g.head, g.align = append(g.head, strings.ToLower(string(c.Head))), g.align+map[bool]string{true: "r", false: "l"}[c.Number]
-	}
-	for _, r := range t.Rows {
-		var row []string
-		for _, c := range r.Cells {
-			row = append(row, string(c.Text))
-		}
-		if variant == "" || r.Variant == variant {
-			g.rows = append(g.rows, row)
-		}
-	}
-	return g
-}
+func gridOf(g report.Grid) grid { return grid{head: g.Head, align: g.Align, rows: g.Rows} }

@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"xidlab/core"
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/internal/workload"
 )
 
 // excerptOps is about as many operations of a trace as one short recording replays.

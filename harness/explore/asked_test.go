@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/internal/evidence"
 	"xidlab/internal/sched"
 )
 
@@ -54,16 +55,16 @@ func TestAskedFalseAlarms(t *testing.T) {
 func TestMoves(t *testing.T) {
 	r := mustRun(t, cachesForEver, mustFind(t, "cached-commit"), sched.Config{}).Violation.Report
 	accesses := 0
-	state := map[int]MoveKind{} // by operation
+	state := map[int]string{} // by operation
 	for i, m := range r.Moves() {
-		was, seen := state[m.Op]
+		was, seen := state[m.Call]
 		switch {
-		case m.Kind == Accesses && (m.On == "" || m.What == ""):
+		case m.Kind == evidence.MoveAccess && (m.On == "" || m.What == ""):
 			t.Errorf("access %d: %+v", i, m)
-		case m.Kind == Calls && seen, m.Kind != Calls && !seen, seen && was == Returns:
+		case m.Kind == evidence.MoveCall && seen, m.Kind != evidence.MoveCall && !seen, seen && was == evidence.MoveReturn:
 			t.Errorf("move %d is out of order: %+v", i, m)
 		}
-		if state[m.Op] = m.Kind; m.Kind == Accesses {
+		if state[m.Call] = m.Kind; m.Kind == evidence.MoveAccess {
 			accesses++
 		}
 	}

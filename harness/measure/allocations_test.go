@@ -10,8 +10,8 @@ import (
 	"sync"
 	"testing"
 
-	"xidlab/harness/verdict/costs"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/verdict/costs"
 	"xidlab/internal/invariants"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"

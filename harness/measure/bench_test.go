@@ -8,7 +8,7 @@ import (
 
 	"time"
 
-	"xidlab/harness/verdict/summary"
+	"xidlab/harness/internal/summary"
 	"xidlab/internal/evidence"
 	"xidlab/internal/host"
 	"xidlab/internal/measured"

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/measure/internal/endure"
 	"xidlab/harness/measure/internal/sample"
-	"xidlab/harness/internal/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/host"
 	"xidlab/internal/inspect"

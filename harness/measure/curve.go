@@ -3,9 +3,9 @@ package measure
 import (
 	"slices"
 
-	"xidlab/harness/measure/internal/sample"
 	"xidlab/harness/internal/oltp"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/measure/internal/sample"
 	"xidlab/internal/stats"
 )
 

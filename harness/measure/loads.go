@@ -3,11 +3,11 @@ package measure
 import (
 	"slices"
 
-	"xidlab/harness/measure/internal/sample"
 	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/workload"
+	"xidlab/harness/measure/internal/sample"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/internal/workload"
 	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
 	"xidlab/variants"

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"xidlab/harness/check"
+	"xidlab/harness/internal/oltp"
 	"xidlab/harness/measure/internal/endure"
 	"xidlab/harness/measure/internal/fitness"
 	"xidlab/harness/measure/internal/sample"
-	"xidlab/harness/internal/oltp"
 	"xidlab/harness/result"
 	"xidlab/internal/evidence"
 	"xidlab/internal/host"

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/measure/internal/sample"
 	"xidlab/harness/internal/oltp"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/measure/internal/sample"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"
 )

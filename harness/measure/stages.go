@@ -11,12 +11,12 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/check"
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/measure/internal/cpuload"
 	"xidlab/harness/measure/internal/endure"
 	"xidlab/harness/measure/internal/sample"
 	"xidlab/harness/result"
 	"xidlab/harness/verdict"
-	"xidlab/harness/internal/workload"
 	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"

@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/measure/internal/sample"
 	"xidlab/harness/internal/oltp"
-	"xidlab/harness/verdict"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/measure/internal/sample"
+	"xidlab/harness/verdict"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/stats"
 	"xidlab/variants"

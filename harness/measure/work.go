@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"xidlab/harness/internal/oltp"
-	"xidlab/harness/verdict"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/verdict"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"
 )

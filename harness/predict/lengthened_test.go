@@ -14,10 +14,10 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/predict/internal/study"
 	"xidlab/harness/predict/profile"
 	"xidlab/harness/predict/testdata/lengthened"
-	"xidlab/harness/internal/workload"
 	"xidlab/internal/evidence"
 	"xidlab/internal/stats"
 )

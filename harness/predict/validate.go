@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/predict/internal/study"
 	"xidlab/harness/result"
-	"xidlab/harness/internal/workload"
 	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"

@@ -10,9 +10,9 @@ import (
 	"xidlab/internal/format"
 )
 
-// EvidenceTable returns the table that sums up a file, without a caption. It is nil for a kind that has none. percent
+// evidenceTable returns the table that sums up a file, without a caption. It is nil for a kind that has none. percent
 // formats a share.
-func EvidenceTable(f *evidence.File, percent func(share float64) string) *Table {
+func evidenceTable(f *evidence.File, percent func(share float64) string) *Table {
 	switch f.Kind {
 	case evidence.KindExplore:
 		return exploreTable(f.Explore)
@@ -160,8 +160,8 @@ func selfTestTable(x *evidence.SelfTest) *Table {
 	return t
 }
 
-// LimitsTable has the cache line that limits each curve at its end.
-func LimitsTable(curves []evidence.Curve) *Table {
+// limitsTable has the cache line that limits each curve at its end.
+func limitsTable(curves []evidence.Curve) *Table {
 	t := newTable("llrrrr",
 		"Variant", "Limiting cache line", "Cores", "Transfers per op", "Waiting", "Predicted ops per second")
 	for _, c := range curves {

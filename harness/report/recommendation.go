@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"time"
 
+	"xidlab/harness/internal/summary"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"
-	"xidlab/harness/verdict/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

@@ -3,8 +3,8 @@ package report
 import (
 	"slices"
 
-	"xidlab/harness/verdict/rank"
-	"xidlab/harness/verdict/summary"
+	"xidlab/harness/internal/rank"
+	"xidlab/harness/internal/summary"
 	"xidlab/internal/format"
 )
 

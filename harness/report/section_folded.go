@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"xidlab/harness/internal/oltp"
-	"xidlab/harness/verdict"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/verdict"
 	"xidlab/internal/measured"
 )
 

@@ -71,7 +71,7 @@ func (m *model) curves(s *Section, f *evidence.File) {
 }
 
 func limitTable(p *evidence.Prediction, curves []evidence.Curve) *Table {
-	return LimitsTable(curves).captioned(
+	return limitsTable(curves).captioned(
 		"Predicted on " + literal(p.Machine.Name) + " at the end of each curve: " +
 			"the cache line for which cores wait longest, and the share of their time.")
 }

@@ -42,7 +42,7 @@ const (
 	footerSize = 4
 )
 
-// The kinds of error in a trace file; see [FormatError]. Test with [errors.Is].
+// The kinds of error in a trace file; see [wire.Error]. Test with [errors.Is].
 var (
 	// ErrNotTrace means that the file does not start with a trace header.
 	ErrNotTrace = errors.New("not a trace file")
@@ -53,20 +53,6 @@ var (
 	// ErrCorrupt means that the file is damaged.
 	ErrCorrupt = errors.New("the trace file is damaged; copy it again or import the trace again")
 )
-
-// A FormatError describes an error in a trace file and its position.
-type FormatError struct {
-	File   string
-	Offset int64 // position in the file, in bytes
-	Err    error // is or wraps ErrNotTrace, ErrVersion, ErrTruncated or ErrCorrupt, unless the trace is too large
-}
-
-func (e *FormatError) Error() string {
-	return fmt.Sprintf("%s: offset %d: %v", e.File, e.Offset, e.Err)
-}
-
-// Unwrap returns the underlying error, which tells the kind of damage.
-func (e *FormatError) Unwrap() error { return e.Err }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -130,11 +116,11 @@ func (t *Trace) body(write func(part []byte)) {
 	write(b)
 }
 
-// Decode parses the contents of a trace file and returns a valid trace. Every error is a [FormatError]
+// Decode parses the contents of a trace file and returns a valid trace. Every error is a [wire.Error]
 // that mentions name.
 func Decode(name string, data []byte) (*Trace, error) {
 	fail := func(offset int, err error) (*Trace, error) {
-		return nil, &FormatError{name, int64(offset), err}
+		return nil, &wire.Error{File: name, Offset: int64(offset), Err: err}
 	}
 	if n := min(len(data), len(magic)); string(data[:n]) != magic[:n] || n == 0 {
 		return fail(0, ErrNotTrace)
@@ -233,7 +219,7 @@ func (d *decoder) trace() *Trace {
 	return t
 }
 
-// ReadFile reads a trace file. An error in its contents is a [FormatError].
+// ReadFile reads a trace file. An error in its contents is a [wire.Error].
 func ReadFile(name string) (*Trace, error) {
 	f, err := os.Open(name)
 	if err != nil {

@@ -13,7 +13,9 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/internal/wire"
 	"xidlab/harness/trace"
+	"xidlab/harness/trace/internal/tally"
 )
 
 // small returns a trace with every kind of operation.
@@ -103,7 +105,7 @@ func TestDamagedFiles(t *testing.T) {
 	check := func(what string, data []byte, kind error, offset int64) {
 		t.Helper()
 		_, err := trace.Decode("f.trace", data)
-		var f *trace.FormatError
+		var f *wire.Error
 		if !errors.Is(err, kind) || !errors.As(err, &f) || f.File != "f.trace" || offset >= 0 && f.Offset != offset {
 			t.Errorf("%s: got %v, want %v at %d", what, err, kind, offset)
 		}
@@ -169,12 +171,12 @@ func TestValidate(t *testing.T) {
 }
 
 func TestStats(t *testing.T) {
-	want := trace.Stats{
+	want := tally.Stats{
 		Sessions: 2, Transactions: 3, Commits: 1, Rollbacks: 1, Allocated: 1, ReadOnly: 1,
 		ByIsolation: [3]int{1, 0, 1}, Snapshots: 1, Draws: 3, Reads: 1, Writes: 2, Savepoints: 1, RollbacksTo: 1,
 		SerializableSessions: 1, Span: 2 * time.Second, Longest: 2*time.Second - 4*time.Millisecond,
 	}
-	if got := small().Stats(); got != want {
+	if got := tally.Of(small()); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
@@ -189,7 +191,7 @@ func FuzzDecode(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) {
 		tr, err := trace.Decode("fuzz", trace.Resum(data))
 		if err != nil {
-			var fe *trace.FormatError
+			var fe *wire.Error
 			if !errors.As(err, &fe) || fe.Offset < 0 || fe.Offset > int64(len(data)) {
 				t.Errorf("%#v", err)
 			}

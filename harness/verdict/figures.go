@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"

@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 )

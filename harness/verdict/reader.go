@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"xidlab/harness/internal/oltp"
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"

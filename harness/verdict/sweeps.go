@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"xidlab/harness/internal/oltp"
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"

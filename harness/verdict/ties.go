@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"math"
 
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 )

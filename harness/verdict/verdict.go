@@ -5,7 +5,7 @@ package verdict
 import (
 	"slices"
 
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"

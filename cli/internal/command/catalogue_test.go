@@ -9,7 +9,6 @@ import (
 
 	"xidlab/harness/check"
 	"xidlab/harness/measure/workloads"
-	"xidlab/harness/verdict/compare"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 )
@@ -39,7 +38,7 @@ func TestCatalogueInRunAndCompare(t *testing.T) {
 	succeed(t, brief(dir, "-slices", "1", "-variant", "rwmutex,epoch", "-workload", strings.Join(names, ","))...)
 	r := loadRun(t, resultFile(t, dir))
 	_, out, _ := command(t, "compare", "rwmutex", "epoch", "-json", "-in", resultFile(t, dir))
-	var c compare.Comparison
+	var c compared
 	if err := json.Unmarshal([]byte(out), &c); err != nil || len(c.Lines) != len(names) {
 		t.Fatalf("%d lines for %d workloads, %v", len(c.Lines), len(names), err)
 	}

@@ -12,7 +12,6 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"xidlab/harness/verdict/compare"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
 )
@@ -147,7 +146,7 @@ func TestCompareGoTest(t *testing.T) {
 		if c.code == exit.Usage {
 			continue
 		}
-		var found compare.Comparison
+		var found compared
 		code, out, _ = command(t, append(args, "-json")...)
 		if err := json.Unmarshal([]byte(out), &found); err != nil || code != c.code || !found.GoTest || found.Paired || found.Lines[0].Package != "p" {
 			t.Errorf("%s with -json: exit code %d, %v:\n%s", c.name, code, err, out)

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/verdict/compare"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
@@ -51,10 +50,7 @@ func TestCompareReachesTheStore(t *testing.T) {
 		{[]string{fast, slow}, exit.Failed, 6, 6, 30},
 	} {
 		code, out, log := command(t, append([]string{"compare", "-json"}, c.args...)...)
-		var got struct {
-			Lines []compare.Line
-			Store compare.Comparison
-		}
+		got := compared{Store: new(compared)}
 		if err := json.Unmarshal([]byte(out), &got); err != nil || code != c.code || len(got.Lines) != c.lines ||
 			len(got.Store.Lines) != c.inStore || c.inStore > 0 && got.Store.Lines[c.inStore-1].N != c.samples {
 			t.Errorf("%q: exit code %d, %v\n%s%s", c.args, code, err, out, log)

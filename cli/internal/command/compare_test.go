@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"xidlab/harness/result"
-	"xidlab/harness/verdict/compare"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
@@ -85,8 +84,20 @@ func TestCompare(t *testing.T) {
 		}
 	}
 	code, out, _ := command(t, "compare", "-json", "old", "new", "-in", slow)
-	var found compare.Comparison
-	if err := json.Unmarshal([]byte(out), &found); err != nil || code != exit.Failed || len(found.Lines) != 1 || found.Lines[0].Verdict != compare.Slower || found.A.File != slow {
+	var found compared
+	if err := json.Unmarshal([]byte(out), &found); err != nil || code != exit.Failed || len(found.Lines) != 1 || found.Lines[0].Verdict != "slower" || found.A.File != slow {
 		t.Errorf("exit code %d, %v, %+v", code, err, found)
 	}
+}
+
+// compared has some keys of compare -json.
+type compared struct {
+	A      struct{ File string }
+	GoTest bool `json:"go_test"`
+	Paired bool
+	Lines  []struct {
+		Workload, Package, Verdict string
+		N                          int
+	}
+	Store *compared
 }

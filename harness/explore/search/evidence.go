@@ -90,10 +90,7 @@ func interleaving(j *Job, o *Outcome, command string) *evidence.Interleaving {
 			x.Mistake = m.Mistake
 		}
 	}
-	for _, m := range v.Report.Moves() {
-		kind := [...]string{explore.Calls: evidence.MoveCall, explore.Accesses: evidence.MoveAccess, explore.Returns: evidence.MoveReturn}[m.Kind]
-		x.Moves = append(x.Moves, evidence.Move{Thread: m.Thread, Call: m.Op, Kind: kind, What: m.What, On: m.On, Where: m.Where})
-	}
+	x.Moves = v.Report.Moves()
 	return x
 }
 

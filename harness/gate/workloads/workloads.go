@@ -12,9 +12,9 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/internal/workload"
 	"xidlab/internal/affinity"
 	"xidlab/internal/pin"
 )

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"xidlab/harness/mvcc"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/mvcc"
 )
 
 // RetainedVersions names the metric of a workload with the parameter hold. It counts the old versions that the store

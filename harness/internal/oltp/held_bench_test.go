@@ -5,7 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 )
 
 // BenchmarkLongReader reports what one idle reader costs in ycsb-a over 10 s: the throughput over that without a

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/mvcc"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/mvcc"
 	"xidlab/internal/test/varianttest"
 	"xidlab/variants"
 	"xidlab/variants/epoch"

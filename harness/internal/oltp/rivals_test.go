@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/stats"
 )
 

@@ -12,8 +12,8 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/internal/oltp/cpuwork"
-	"xidlab/harness/mvcc"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/mvcc"
 )
 
 const accounts, tellers, branches, history = "accounts", "tellers", "branches", "history"

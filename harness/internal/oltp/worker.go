@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"xidlab/harness/internal/oltp/cpuwork"
-	"xidlab/harness/mvcc"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/mvcc"
 )
 
 // stepTransactions is the number of transactions that a step attempts.

@@ -7,8 +7,8 @@ import (
 
 	"xidlab/harness/check"
 	"xidlab/harness/internal/oltp"
-	"xidlab/harness/trace/replay"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/trace/replay"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 )

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/internal/workload"
 )
 
 // Loads returns the workloads of a command's flags -workload, -trace and -pace.

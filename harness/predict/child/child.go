@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/internal/workload"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/machine/live"
 	"xidlab/variants"

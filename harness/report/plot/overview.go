@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"xidlab/harness/internal/summary"
 	"xidlab/harness/verdict"
-	"xidlab/harness/verdict/summary"
 	"xidlab/internal/format"
 )
 

@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
 
-	"xidlab/harness/verdict/summary"
+	"xidlab/harness/internal/summary"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/rank"
 	"xidlab/harness/verdict"
-	"xidlab/harness/verdict/rank"
 	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"

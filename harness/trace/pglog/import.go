@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
+	"xidlab/harness/trace/internal/tally"
 	"xidlab/harness/trace/pglog/internal/logwrap"
 	"xidlab/internal/format"
 	"xidlab/internal/spill"
@@ -333,7 +334,7 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	if err := t.Validate(); err != nil {
 		return nil, nil, fmt.Errorf("produced an invalid trace, please report this: %w", err)
 	}
-	im.notes.add(SerializableReplay, t.Stats().ByIsolation[trace.Serializable], Position{})
+	im.notes.add(SerializableReplay, tally.Of(t).ByIsolation[trace.Serializable], Position{})
 	im.audit.warn(im.notes)
 	im.warnOfServers()
 	xids.warn(im.notes, mostConcurrent(t.Ops, len(t.Sessions)))

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
+	"xidlab/harness/trace/internal/tally"
 	"xidlab/internal/test/testfile"
 )
 
@@ -38,7 +39,7 @@ func TestRecordedLog(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want := trace.Stats{
+	want := tally.Stats{
 		Sessions:     20,
 		Transactions: 3337, // distinct virtual_transaction_ids
 		Commits:      3337 - 54 - 800,
@@ -60,7 +61,7 @@ func TestRecordedLog(t *testing.T) {
 		Span:                 4515 * time.Millisecond, // the reader's end
 		Longest:              4 * time.Second,
 	}
-	if got := tr.Stats(); got != want {
+	if got := tally.Of(tr); got != want {
 		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
 	if report.Files != 1 || report.Records != 12436 || report.Statements != 12386 || report.Sessions != 20 {
@@ -135,8 +136,8 @@ func TestFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if swapped.Stats() != want.Stats() {
-		t.Errorf("the order of files matters: %+v", swapped.Stats())
+	if tally.Of(swapped) != tally.Of(want) {
+		t.Errorf("the order of files matters: %+v", tally.Of(swapped))
 	}
 	if _, _, err := Import(a, b, a); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "was a file given twice?") {
 		t.Errorf("a file given twice: %v", err)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
+	"xidlab/harness/trace/internal/tally"
 	"xidlab/internal/spill"
 	"xidlab/internal/test/testsize"
 )
@@ -165,7 +166,7 @@ func TestLongSessionsAreStored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if st := tr.Stats(); st.Commits != 2*n || st.ByIsolation[trace.Serializable] != n || st.Sessions != 3 || st.Longest != 200*time.Millisecond || len(tr.Objects) != n+1 {
+	if st := tally.Of(tr); st.Commits != 2*n || st.ByIsolation[trace.Serializable] != n || st.Sessions != 3 || st.Longest != 200*time.Millisecond || len(tr.Objects) != n+1 {
 		t.Errorf("%+v, %d objects", st, len(tr.Objects))
 	}
 	s := &session{im: newImporter(storeMemory), ops: &opList{}}

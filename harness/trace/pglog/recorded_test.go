@@ -9,13 +9,14 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
+	"xidlab/harness/trace/internal/tally"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
 
 // totals returns commits/rollbacks/xids.
 func totals(tr *trace.Trace) string {
-	st := tr.Stats()
+	st := tally.Of(tr)
 	return fmt.Sprintf("%d/%d/%d", st.Commits+st.Allocated, st.Rollbacks, st.Draws+st.Allocated)
 }
 

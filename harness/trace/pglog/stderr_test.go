@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"xidlab/harness/trace"
+	"xidlab/harness/trace/internal/tally"
 	"xidlab/internal/test/testfile"
 )
 
@@ -240,7 +241,7 @@ func TestFilesThatShareLines(t *testing.T) {
 
 func TestUserWithAtSign(t *testing.T) {
 	tr, _, err := importValues(Options{Prefix: "%m [%p] %q%u@%d %a "}, "testdata/user-at.log")
-	if err != nil || fmt.Sprint(tr.Objects) != "[users[id=1]]" || tr.Stats().Writes != 2 {
+	if err != nil || fmt.Sprint(tr.Objects) != "[users[id=1]]" || tally.Of(tr).Writes != 2 {
 		t.Errorf("%+v, %v", tr, err)
 	}
 }

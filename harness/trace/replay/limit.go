@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"xidlab/core"
-	"xidlab/harness/trace"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/trace"
 )
 
 // checkRoom returns an error if the workers could exceed m's limit of open transactions.

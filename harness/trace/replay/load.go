@@ -12,8 +12,9 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"xidlab/core"
-	"xidlab/harness/trace"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/trace"
+	"xidlab/harness/trace/internal/tally"
 )
 
 // A Load replays a trace as a [workload.Load]. The sessions are distributed over the workers, and each
@@ -29,7 +30,7 @@ type Load struct {
 	pace    float64
 	busiest []uint32 // sessions that do something, by falling number of operations
 	weight  []int    // operations, by session
-	stats   trace.Stats
+	stats   tally.Stats
 
 	reduced  bool
 	skipHeap bool
@@ -59,7 +60,7 @@ func NewLoad(name string, t *trace.Trace, pace float64) (*Load, error) {
 	if !(pace >= 0 && pace <= 1e6) {
 		return nil, fmt.Errorf("replay: a pace of %v: want 0 (as fast as possible) or a factor up to 1e6", pace)
 	}
-	l := &Load{name: name, trace: t, pace: pace, weight: make([]int, len(t.Sessions)), stats: t.Stats(), last: new(atomic.Pointer[compiled])}
+	l := &Load{name: name, trace: t, pace: pace, weight: make([]int, len(t.Sessions)), stats: tally.Of(t), last: new(atomic.Pointer[compiled])}
 	for _, op := range t.Ops {
 		l.weight[op.Session]++
 	}

@@ -10,9 +10,10 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
-	"xidlab/harness/trace"
-	"xidlab/harness/trace/replay"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/trace"
+	"xidlab/harness/trace/internal/tally"
+	"xidlab/harness/trace/replay"
 	"xidlab/internal/test/spectest"
 )
 
@@ -58,7 +59,7 @@ func load(t testing.TB, tr *trace.Trace, pace float64) *replay.Load {
 // number of workers, more than there are sessions included.
 func TestLoadKeepsPromises(t *testing.T) {
 	tr := part(t)
-	st := tr.Stats()
+	st := tally.Of(tr)
 	if _, err := drive(t, load(t, released(), 0), newLocked(), 2, 2000, noSampler); err != nil {
 		t.Error(err)
 	}
@@ -81,7 +82,7 @@ func TestLoadKeepsPromises(t *testing.T) {
 // TestLoadSubstitutes: what a manager does not offer is replaced and counted.
 func TestLoadSubstitutes(t *testing.T) {
 	tr := part(t)
-	st := tr.Stats()
+	st := tally.Of(tr)
 	got, err := drive(t, load(t, tr, 0), bare{spec.New()}, 1, st.Transactions, noSampler)
 	if err != nil {
 		t.Fatal(err)

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/harness/trace"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/trace"
 )
 
 // needsPlainCalls reports whether the trace has savepoints or serializable transactions.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/trace"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/trace"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
 )

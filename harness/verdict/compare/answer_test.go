@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// comparison has a line for each letter: slower, faster, equal or undecided.
-func comparison(verdicts string) *Comparison {
+// withVerdicts has a line for each letter: slower, faster, equal or undecided.
+func withVerdicts(verdicts string) *Comparison {
 	c := &Comparison{A: Side{Variant: "a"}, B: Side{Variant: "b"}, Each: 0.99, Margin: 0.05}
 	for _, letter := range verdicts {
 		l := Line{Workload: "case-" + string(letter), N: 3, Verdict: map[rune]Verdict{
@@ -26,11 +26,11 @@ func TestSentence(t *testing.T) {
 		"ffesu": "b is slower than a in 1 of 5 cases, faster in 2 and as fast in 1 (1 undecided).",
 		"uu":    "No case decides whether b is faster than a (2 undecided).",
 	} {
-		if got := sentence(comparison(verdicts), "case"); got != want {
+		if got := sentence(withVerdicts(verdicts), "case"); got != want {
 			t.Errorf("%s: %s", verdicts, got)
 		}
 	}
-	c := comparison("f")
+	c := withVerdicts("f")
 	c.OnlyB, c.Problems = []string{"x"}, []string{"truncated"}
 	if got := sentence(c, "case"); got != "b is faster than a in 1 of 2 cases (1 on one side only, 1 problem in the files)." {
 		t.Error(got)
@@ -46,21 +46,21 @@ func TestAnswerComesFirst(t *testing.T) {
 		return strings.Join(strings.Fields(b.String()), " ")
 	}
 	command := strings.Fields("xbench run -with ./b -slices=3 -variant a,b,c -baseline c -o here -workload txn")
-	got := text(Finding{comparison("s" + strings.Repeat("u", 9)), comparison("ff"), command})
+	got := text(Finding{withVerdicts("s" + strings.Repeat("u", 9)), withVerdicts("ff"), command})
 	const want = "b is faster than a in all 2 store cases. b is slower than a in 1 of 10 other cases (9 undecided). " +
 		"This command decides more: xbench run -with ./b -workload txn -variant a,b -slices 18 THE STORE"
 	if !strings.HasPrefix(got, want) || strings.Contains(got, "case-u") || !strings.Contains(got, "9 undecided: too few") ||
 		strings.Index(got, "case-f") > strings.Index(got, "case-s") {
 		t.Error(got)
 	}
-	if got := text(Finding{Comparison: comparison("fu")}); !strings.Contains(got, "case-u") {
+	if got := text(Finding{Comparison: withVerdicts("fu")}); !strings.Contains(got, "case-u") {
 		t.Errorf("a single undecided case is not listed: %s", got)
 	}
-	disturbed := comparison("u")
+	disturbed := withVerdicts("u")
 	if disturbed.Lines[0].Dropped = 30; !strings.Contains(text(Finding{Comparison: disturbed}), "idle machine with -slices 18") {
 		t.Error(text(Finding{Comparison: disturbed}))
 	}
-	unequal := comparison("fu") // more samples would not help
+	unequal := withVerdicts("fu") // more samples would not help
 	unequal.Lines[1].N, unequal.Lines[1].Lo, unequal.Lines[1].Hi = 99, 2, 3
 	if got := text(Finding{Comparison: unequal}); strings.Contains(got, "-slices") {
 		t.Error(got)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -122,4 +123,27 @@ func (c *Comparison) err() error {
 		return exit.WithCode(exit.Inconclusive, fmt.Errorf("inconclusive: %d of %d benchmark cases are undecided, %d are on one side only%s", c.Count(Undecided), len(c.Lines), len(c.OnlyA)+len(c.OnlyB), hint))
 	}
 	return nil
+}
+
+// A Ratio is the time of one variant over that of another in one benchmark case, from N pairs of samples.
+type Ratio struct {
+	Ratio, Lo, Hi float64
+	N             int
+	TooFew        string // why there is no interval, or ""
+}
+
+// Pair compares two rows of a run. Its interval is one of so many that must hold together.
+func Pair(r *measured.Run, a, b *measured.Row, intervals int) (Ratio, error) {
+	o := DefaultOptions().Share(intervals)
+	o.Rows = regexp.MustCompile("^(?:" + regexp.QuoteMeta(a.Name()) + "|" + regexp.QuoteMeta(b.Name()) + ")$")
+	c, err := Variants(r, b.Variant, a.Variant, o)
+	if err != nil {
+		return Ratio{}, err
+	}
+	l := c.Lines[0]
+	ratio := Ratio{Ratio: l.Ratio, Lo: l.Lo, Hi: l.Hi, N: l.N}
+	if l.Verdict == Undecided && l.N < stats.Need(c.Each) {
+		ratio.TooFew = l.Why
+	}
+	return ratio, nil
 }

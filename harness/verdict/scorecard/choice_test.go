@@ -19,7 +19,7 @@ var runMutants = flag.Bool("mutants", false, "run the tests against each mutant 
 
 // TestMutants checks that every edit applies. With -mutants, the tests must kill each.
 func TestMutants(t *testing.T) {
-	for dir, edits := range map[string]string{"..": "verdict.mutants", "../rank": "rank.mutants"} {
+	for dir, edits := range map[string]string{"..": "verdict.mutants", "../../internal/rank": "rank.mutants"} {
 		if p := mutationtest.Mutate(t, dir, edits); len(p.Mutants) == 0 {
 			t.Errorf("%s has no mutants", edits)
 		} else if *runMutants {

@@ -3,8 +3,8 @@ package scorecard
 import (
 	"strings"
 
+	"xidlab/harness/internal/summary"
 	"xidlab/harness/verdict"
-	"xidlab/harness/verdict/summary"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/internal/rank"
 	"xidlab/harness/verdict"
-	"xidlab/harness/verdict/rank"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/rank"
 	"xidlab/harness/verdict"
-	"xidlab/harness/verdict/rank"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/harness/internal/summary"
 	"xidlab/harness/verdict"
-	"xidlab/harness/verdict/summary"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 )

@@ -44,7 +44,7 @@ const (
 	maxBlock  = maxLine // what a reader believes
 )
 
-// Errors in a binary file; see [FormatError]. Test with [errors.Is].
+// Errors in a binary file; see [wire.Error]. Test with [errors.Is].
 var (
 	// ErrNotHistory: the file is in neither the binary nor the text form.
 	ErrNotHistory = errors.New(`not a history: neither the binary form nor text that begins with "xidlab history 1"`)
@@ -55,20 +55,6 @@ var (
 	// ErrCorrupt: the file is damaged.
 	ErrCorrupt = errors.New("the history file is damaged; copy it again or record again")
 )
-
-// A FormatError says what is wrong with a binary history, and where.
-type FormatError struct {
-	File   string
-	Offset int64 // the position in the file, in bytes, at which the faulty block starts
-	Err    error // ErrNotHistory, ErrVersion, ErrTruncated or ErrCorrupt, possibly wrapped
-}
-
-func (e *FormatError) Error() string {
-	return fmt.Sprintf("%s: offset %d: %v", e.File, e.Offset, e.Err)
-}
-
-// Unwrap returns Err.
-func (e *FormatError) Unwrap() error { return e.Err }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
@@ -248,7 +234,9 @@ func newBinaryReader(file string, r *bufio.Reader) (*binaryReader, error) {
 	return b, nil
 }
 
-func (b *binaryReader) fail(err error) error { return &FormatError{b.file, b.start, err} }
+func (b *binaryReader) fail(err error) error {
+	return &wire.Error{File: b.file, Offset: b.start, Err: err}
+}
 
 func (b *binaryReader) readError(err error) error {
 	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {

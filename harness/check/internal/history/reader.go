@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"xidlab/harness/internal/wire"
 )
 
 // A Reader reads a history of either form, operation by operation. It returns
@@ -18,7 +20,7 @@ type Reader struct {
 }
 
 // NewReader reads the header. The name is used in errors. Errors are a
-// [*SyntaxError], a [*FormatError], or a wrapped error of r.
+// [*SyntaxError], a [*wire.Error], or a wrapped error of r.
 func NewReader(name string, r io.Reader) (*Reader, error) {
 	b := bufio.NewReaderSize(r, 1<<16)
 	start, err := b.Peek(len(binaryMagic))
@@ -33,7 +35,7 @@ func NewReader(name string, r io.Reader) (*Reader, error) {
 		return &Reader{head: br.head, next: br.next}, nil
 	}
 	if bytes.IndexByte(start, 0) >= 0 {
-		return nil, &FormatError{name, 0, ErrNotHistory}
+		return nil, &wire.Error{File: name, Offset: 0, Err: ErrNotHistory}
 	}
 	tr, err := newTextReader(name, b)
 	if err != nil {

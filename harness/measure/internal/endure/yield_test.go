@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/harness/result"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/result"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"

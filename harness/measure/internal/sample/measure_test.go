@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/harness/result"
 	"xidlab/harness/internal/workload"
+	"xidlab/harness/result"
 	"xidlab/internal/affinity"
 	"xidlab/internal/exit"
 	"xidlab/internal/host"

@@ -96,8 +96,9 @@ func TestAgainstServer(t *testing.T) {
 func (w *workload) compare(log string, want counts) *trace.Trace {
 	t, name := w.t, filepath.Base(log)
 	tr, report := importProbes(t, log)
-	st := tr.Stats()
-	if got := (counts{st.Commits + st.Allocated, st.Rollbacks, st.Draws + st.Allocated}); got != want {
+	n := kindsIn(tr)
+	whole := n[trace.AllocateCommitted]
+	if got := (counts{n[trace.Commit] + whole, n[trace.Rollback], n[trace.Draw] + whole}); got != want {
 		t.Errorf("%s: the trace has %+v, the server %+v", name, got, want)
 	}
 	levels, probes := map[uint32]trace.Isolation{}, 0
@@ -129,4 +130,13 @@ func (w *workload) compare(log string, want counts) *trace.Trace {
 		}
 	}
 	return tr
+}
+
+// kindsIn counts the operations of each kind.
+func kindsIn(tr *trace.Trace) map[trace.Kind]int {
+	n := map[trace.Kind]int{}
+	for _, op := range tr.Ops {
+		n[op.Kind]++
+	}
+	return n
 }

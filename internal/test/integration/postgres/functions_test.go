@@ -8,6 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"xidlab/harness/trace"
 	"xidlab/harness/trace/pglog"
 )
 
@@ -43,8 +44,8 @@ func TestFunctionsAgainstServer(t *testing.T) {
 			before := numbers(t, admin, allocateXid)[0]
 			err = admin.Exec(t.Context(), call).Close()
 			xids := numbers(t, admin, allocateXid)[0] - before - 1
-			if byXids[xids]++; err != nil || xids != tr.Stats().Draws {
-				t.Errorf("%s: %d xids on the server, %d in the trace; error %v", call, xids, tr.Stats().Draws, err)
+			if byXids[xids]++; err != nil || xids != kindsIn(tr)[trace.Draw] {
+				t.Errorf("%s: %d xids on the server, %d in the trace; error %v", call, xids, kindsIn(tr)[trace.Draw], err)
 			}
 		}
 		t.Logf("%d functions; without a warning, %d allocate an xid and %d do not", len(results[0].Rows), byXids[1], byXids[0])

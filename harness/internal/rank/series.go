@@ -1,5 +1,5 @@
 // Package rank compares variants by paired samples. It is the engine below the matrix of
-// harness/verdict/summary and below the scorecard.
+// harness/internal/summary and below the scorecard.
 //
 // A run samples all variants of a case next to each other, in rounds. A speed-up is the median of
 // the ratios within a round, so a drift of the machine cancels.

@@ -1,4 +1,4 @@
-package compat
+package report
 
 import (
 	"fmt"
@@ -8,22 +8,24 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/report"
+	"xidlab/harness/internal/summary"
 	"xidlab/harness/result"
-	ranking "xidlab/harness/verdict"
+	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"
-	"xidlab/harness/verdict/summary"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 )
 
 var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a"}
 
-// verdict returns the recommendation of a run, its scorecard, and the winners of its workloads.
-func verdict(t *testing.T, title, file string) string {
+// storedVerdict returns the recommendation of a run, its scorecard, and the winners of its workloads.
+func storedVerdict(t *testing.T, title, file string) string {
 	t.Helper()
-	run := load(t, file, result.Load)
-	page, err := report.New([]report.File{{Path: file, Run: run}}, report.Options{})
+	run, err := result.Load(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, err := New([]File{{Path: file, Run: run}}, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +34,7 @@ func verdict(t *testing.T, title, file string) string {
 		text += sentence.Plain() + "\n"
 	}
 	if run.Scorecard {
-		table := scorecard.WholeTable(ranking.Decide(run))
+		table := scorecard.WholeTable(verdict.Decide(run))
 		for _, l := range table.Lines {
 			var cells []string
 			for _, c := range table.Columns {
@@ -62,14 +64,17 @@ func verdict(t *testing.T, title, file string) string {
 
 func TestVerdictsOfTheArchives(t *testing.T) {
 	text := ""
-	eachRelease(t, func(t *testing.T) {
-		files, _ := filepath.Glob("*result.json")
-		for _, file := range files {
-			if file != "gate-result.json" {
-				text += verdict(t, path.Base(t.Name())+" "+file, file)
+	for _, release := range releases {
+		t.Run(release, func(t *testing.T) {
+			testfile.Unpack(t, "../../cli/internal/compat/testdata/"+release+".zip")
+			files, _ := filepath.Glob("*result.json")
+			for _, file := range files {
+				if file != "gate-result.json" {
+					text += storedVerdict(t, release+" "+file, file)
+				}
 			}
-		}
-	}, releases...)
+		})
+	}
 	testfile.Golden(t, "verdicts/archives.txt", text)
 }
 
@@ -77,7 +82,7 @@ func TestVerdictsOfTheArchives(t *testing.T) {
 func TestVerdictsOfThePublishedRuns(t *testing.T) {
 	testsize.Slow(t)
 	git := func(args ...string) string {
-		out, err := exec.CommandContext(t.Context(), "git", append([]string{"-C", "../../.."}, args...)...).Output()
+		out, err := exec.CommandContext(t.Context(), "git", append([]string{"-C", "../.."}, args...)...).Output()
 		if err != nil {
 			t.Fatalf("git %v: %v; if the clone is shallow, run git fetch --unshallow", args, err)
 		}
@@ -89,7 +94,7 @@ func TestVerdictsOfThePublishedRuns(t *testing.T) {
 			if strings.Contains(name, "Z.json") { // the names of evidence have a kind after the time
 				file := filepath.Join(t.TempDir(), path.Base(name))
 				testfile.Write(t, file, git("show", release+":"+name))
-				text += verdict(t, path.Base(name), file)
+				text += storedVerdict(t, path.Base(name), file)
 			}
 		}
 		testfile.Golden(t, "verdicts/"+release+".txt", text)

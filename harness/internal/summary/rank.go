@@ -3,7 +3,7 @@ package summary
 import (
 	"slices"
 
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/stats"
 )
 

@@ -11,7 +11,7 @@ import (
 	"math"
 	"slices"
 
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"

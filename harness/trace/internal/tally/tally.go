@@ -1,6 +1,11 @@
-package trace
+// Package tally counts what a trace has.
+package tally
 
-import "time"
+import (
+	"time"
+
+	"xidlab/harness/trace"
+)
 
 // Stats summarizes a trace.
 type Stats struct {
@@ -8,9 +13,9 @@ type Stats struct {
 	Transactions int // all transactions, including autocommit
 	Commits      int // transactions that ended with Commit
 	Rollbacks    int
-	Allocated    int                // AllocateCommitted operations
-	ReadOnly     int                // transactions without an xid
-	ByIsolation  [numIsolations]int // number of transactions with a Begin, indexed by [Isolation]
+	Allocated    int                         // AllocateCommitted operations
+	ReadOnly     int                         // transactions without an xid
+	ByIsolation  [trace.Serializable + 1]int // number of transactions with a Begin, indexed by isolation level
 	Snapshots    int
 	Draws        int // xids allocated by transactions and savepoints
 	Reads        int
@@ -23,8 +28,8 @@ type Stats struct {
 	Longest              time.Duration // duration of the longest transaction
 }
 
-// Stats computes the statistics of t in linear time. t must be valid.
-func (t *Trace) Stats() Stats {
+// Of computes the statistics of t in linear time. t must be valid.
+func Of(t *trace.Trace) Stats {
 	st := Stats{Sessions: len(t.Sessions), Span: t.Span()}
 	type session struct {
 		began        time.Duration
@@ -34,33 +39,33 @@ func (t *Trace) Stats() Stats {
 	for _, op := range t.Ops {
 		s := &sessions[op.Session]
 		switch op.Kind {
-		case Begin:
+		case trace.Begin:
 			st.Transactions++
 			st.ByIsolation[op.Isolation]++
 			s.began, s.drew = op.At, false
-			if op.Isolation == Serializable && !s.serial {
+			if op.Isolation == trace.Serializable && !s.serial {
 				s.serial = true
 				st.SerializableSessions++
 			}
-		case AllocateCommitted:
+		case trace.AllocateCommitted:
 			st.Transactions++
 			st.Allocated++
 			st.Writes++
-		case Snapshot:
+		case trace.Snapshot:
 			st.Snapshots++
-		case Draw:
+		case trace.Draw:
 			st.Draws++
 			s.drew = true
-		case Read:
+		case trace.Read:
 			st.Reads++
-		case Write:
+		case trace.Write:
 			st.Writes++
-		case Savepoint:
+		case trace.Savepoint:
 			st.Savepoints++
-		case RollbackTo:
+		case trace.RollbackTo:
 			st.RollbacksTo++
-		case Commit, Rollback:
-			if op.Kind == Commit {
+		case trace.Commit, trace.Rollback:
+			if op.Kind == trace.Commit {
 				st.Commits++
 			} else {
 				st.Rollbacks++

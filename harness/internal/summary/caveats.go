@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"

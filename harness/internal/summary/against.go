@@ -1,7 +1,7 @@
 package summary
 
 import (
-	"xidlab/harness/verdict/rank"
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/stats"
 )
 
