@@ -57,9 +57,6 @@ const (
 	NewestFirst Order = "newest-first"
 )
 
-// Import is [Options.Import] with the default options.
-func Import(files ...string) (*trace.Trace, *Report, error) { return Options{}.Import(files...) }
-
 // Import reads log files and converts them to one trace. It recognises the format and the
 // compression of each. Files of one server may come in any order; a session may continue from one
 // file to the next. An error in a file's content is returned as an [Error]. Only the trace is

@@ -30,7 +30,7 @@ const (
 // means (a script over the CSV: distinct virtual transaction ids, distinct
 // transaction ids, statements by their text).
 func TestRecordedLog(t *testing.T) {
-	tr, report, err := Import(recorded)
+	tr, report, err := Options{}.Import(recorded)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,7 @@ func TestRecordedLog(t *testing.T) {
 // TestBuiltin: the trace that comes with the program is the import of the log
 // beside it. After a change, run go test -update.
 func TestBuiltin(t *testing.T) {
-	want, _, err := Import(recorded)
+	want, _, err := Options{}.Import(recorded)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -139,10 +139,10 @@ func TestFiles(t *testing.T) {
 	if tally.Of(swapped) != tally.Of(want) {
 		t.Errorf("the order of files matters: %+v", tally.Of(swapped))
 	}
-	if _, _, err := Import(a, b, a); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "was a file given twice?") {
+	if _, _, err := (Options{}).Import(a, b, a); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "was a file given twice?") {
 		t.Errorf("a file given twice: %v", err)
 	}
-	if _, _, err := Import(filepath.Join(dir, "none.csv")); !errors.Is(err, os.ErrNotExist) {
+	if _, _, err := (Options{}).Import(filepath.Join(dir, "none.csv")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("a file that is not there: %v", err)
 	}
 }

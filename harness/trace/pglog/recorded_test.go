@@ -98,14 +98,14 @@ func TestRecordedCases(t *testing.T) {
 			}
 		})
 	}
-	if _, _, err := Import("testdata/german.csv"); !errors.Is(err, ErrTranslated) || !strings.Contains(err.Error(), "lc_messages") {
+	if _, _, err := (Options{}).Import("testdata/german.csv"); !errors.Is(err, ErrTranslated) || !strings.Contains(err.Error(), "lc_messages") {
 		t.Errorf("german.csv: %v", err)
 	}
 }
 
 // TestFormatsAgree: the three logs are of one run.
 func TestFormatsAgree(t *testing.T) {
-	want, _, err := Import("testdata/reference.csv")
+	want, _, err := Options{}.Import("testdata/reference.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -120,17 +120,17 @@ func TestFormatsAgree(t *testing.T) {
 		if name == "reference.csv" {
 			continue
 		}
-		if _, _, err := Import("testdata/reference.csv", "testdata/"+name); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "given twice") {
+		if _, _, err := (Options{}).Import("testdata/reference.csv", "testdata/"+name); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "given twice") {
 			t.Errorf("one log in two formats, %s: %v", name, err)
 		}
 	}
-	if _, _, err := Import("testdata/stderr.log", "testdata/stderr.log"); !errors.Is(err, ErrDamaged) {
+	if _, _, err := (Options{}).Import("testdata/stderr.log", "testdata/stderr.log"); !errors.Is(err, ErrDamaged) {
 		t.Errorf("a stderr log given twice: %v", err)
 	}
 }
 
 func TestStartIsUTC(t *testing.T) {
-	tr, _, err := Import("testdata/clock-change.csv")
+	tr, _, err := Options{}.Import("testdata/clock-change.csv")
 	if err != nil || !tr.Start.Equal(time.Date(2026, 12, 24, 23, 6, 31, 800e6, time.UTC)) {
 		t.Errorf("%+v, %v", tr, err)
 	}

@@ -209,7 +209,7 @@ func TestRotatedStderrLogs(t *testing.T) {
 	testfile.Write(t, older, lines[0])
 	testfile.Write(t, newer, lines[1]+lines[2])
 	testfile.Write(t, empty, "")
-	tr, report, err := Import(newer, older, empty)
+	tr, report, err := Options{}.Import(newer, older, empty)
 	expectation{"0/1/1", []Kind{NoXids}, nil}.check(t, tr, report, err)
 }
 
