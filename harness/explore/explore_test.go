@@ -100,11 +100,11 @@ func TestViolations(t *testing.T) {
 			"A: Commit(x) -> ok returned before B: Snapshot was called."},
 		{deadlocks, "checkpoint-begin", "deadlock", "Begin || AllocateCommitted", "A waits to lock"},
 		{leaks, "double-finish", "leaked lock", "x=Begin; Commit(x) || Rollback(x)", "still held after all threads have ended"},
-		{readsForgotten, "serial-skew", NotSerializable, "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, a[2]); CommitSerializable(x, a[2]) || CommitSerializable(y, a[1])",
+		{readsForgotten, "serial-skew", notSerializable, "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, a[2]); CommitSerializable(x, a[2]) || CommitSerializable(y, a[1])",
 			"1 read a[1] before 2 wrote it\n2 read a[2] before 1 wrote it"},
 		{alwaysRefuses, "serial-one-way", NotLinearizable, "x=Begin y=Begin BeginSerializable(y); CommitSerializable(x, a[2])",
 			"A: CommitSerializable(x, a[2]) -> refused: 2 -?-> 1 -?-> 2, want ok"},
-		{registersLate, "serial-begin", NotSerializable, "x=Begin y=Begin BeginSerializable(x) RecordRead(x, a[1]); CommitSerializable(x, a[2]) || BeginSerializable(y) RecordRead(y, a[2]) CommitSerializable(y, a[1])",
+		{registersLate, "serial-begin", notSerializable, "x=Begin y=Begin BeginSerializable(x) RecordRead(x, a[1]); CommitSerializable(x, a[2]) || BeginSerializable(y) RecordRead(y, a[2]) CommitSerializable(y, a[1])",
 			"1 read a[1] before 2 wrote it\n2 read a[2] before 1 wrote it"},
 		{panics, "writers", "panic", "x=Begin y=Begin; Commit(x) || Commit(y)", "somebody else is here"},
 	} {

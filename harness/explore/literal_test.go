@@ -103,7 +103,7 @@ func violations(s *script, open func() core.Manager, cfg sched.Config, right fun
 		case k.c.finish() != nil:
 			kinds[sched.Panic.String()] = true
 		case k.c.anomaly() != nil:
-			kinds[NotSerializable] = true
+			kinds[notSerializable] = true
 		case !right(k, x):
 			kinds[NotLinearizable] = true
 		}

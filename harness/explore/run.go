@@ -15,7 +15,7 @@ import (
 // A Result is the outcome of a search of one program on one manager.
 type Result struct {
 	Stats     sched.Stats
-	Histories int // distinct histories (results and call orders) checked
+	histories int // distinct histories (results and call orders) checked
 
 	// Lacks names the interfaces that the program needs and the manager does not
 	// implement. If there are any, the program was not run.
@@ -30,7 +30,7 @@ type Result struct {
 
 // A Violation is an execution that the contract does not allow.
 type Violation struct {
-	Kind       string // NotLinearizable, NotSerializable, or a failure of the execution itself
+	Kind       string // NotLinearizable, notSerializable, or a failure of the execution itself
 	Executions int    // the number of executions that it took to find the violation
 	Program    Program
 	Schedule   sched.Schedule // the schedule of Program that reproduces the violation
@@ -44,9 +44,9 @@ type Violation struct {
 // explains their results.
 const NotLinearizable = "not linearizable"
 
-// NotSerializable is the kind of a violation in which the committed
+// notSerializable is the kind of a violation in which the committed
 // serializable transactions have no serial order.
-const NotSerializable = "not serializable"
+const notSerializable = "not serializable"
 
 // ScheduleMismatch is the Failure of a replay whose schedule was recorded on other code.
 const ScheduleMismatch = "the schedule does not fit this program on this manager"
@@ -87,7 +87,7 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 	}
 	e := newExplorer(s, open)
 	found := e.search(ctx, cfg)
-	r.Stats, r.Histories, r.SkipsCatchUp = e.stats, e.histories, e.c.Lags && !e.c.briefLag && !e.c.noVacuum
+	r.Stats, r.histories, r.SkipsCatchUp = e.stats, e.histories, e.c.Lags && !e.c.briefLag && !e.c.noVacuum
 	if found != nil && e.c.checksLag {
 		again := newExplorer(s, ignoringLag(open))
 		cfg.MaxExecutions = min(cmp.Or(cfg.MaxExecutions, executionsAfterLag), executionsAfterLag)
@@ -222,7 +222,7 @@ func (e *explorer) judgeExecution(x *sched.Execution) string {
 		return e.failure.Kind.String()
 	}
 	if e.c.needs&serializes != 0 && e.judge().anomaly != nil {
-		return NotSerializable
+		return notSerializable
 	}
 	if !e.check(x) {
 		return NotLinearizable
@@ -257,7 +257,7 @@ func replay(ctx context.Context, open func() core.Manager, p Program, s *script,
 			failing = -1
 		}
 	case e.c.anomaly() != nil:
-		r.Failure, r.Witness = NotSerializable, e.c.anomaly()
+		r.Failure, r.Witness = notSerializable, e.c.anomaly()
 	case !e.check(x):
 		r.Failure = NotLinearizable
 		e.literal = true

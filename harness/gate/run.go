@@ -17,7 +17,7 @@ import (
 
 // A Report is the result of [Run].
 type Report struct {
-	Headline string // the verdict, and how many benchmarks have which
+	headline string // the verdict, and how many benchmarks have which
 }
 
 // Run compares the working tree with the base, and writes the reports. It resumes an interrupted run of the same
@@ -93,9 +93,9 @@ func Run(ctx context.Context, c Config) (_ *Report, err error) {
 		return report, exit.EnvironmentError(fmt.Errorf("%w; run the same command with a writable output to reuse the measurements", err))
 	}
 	if keep = false; r.Verdict == experiment.Error {
-		return report, exit.UsageError(fmt.Errorf("%s; %s", report.Headline, format.Line(r.Cause())))
+		return report, exit.UsageError(fmt.Errorf("%s; %s", report.headline, format.Line(r.Cause())))
 	}
-	return report, verdictError(r.Verdict, report.Headline)
+	return report, verdictError(r.Verdict, report.headline)
 }
 
 // resumable returns what an interrupted run has left, and gives o its seed unless the config has one.

@@ -18,7 +18,7 @@ type drawing struct {
 }
 
 // svg draws a figure. With alternatives it adds the narrow layout or the other scale.
-func svg(f *Figure, alternatives bool) (d drawing, err error) {
+func svg(f *figure, alternatives bool) (d drawing, err error) {
 	wide, err := f.Chart.InlineWide(f.ID + "-own")
 	if err != nil {
 		return d, err
@@ -50,7 +50,7 @@ func inline(c *plot.Chart, id string) (template.HTML, error) {
 
 // Caption explains how to read the points. It omits the machine and the caveats, which the report
 // states once.
-func (f *Figure) Caption() []string {
+func (f *figure) Caption() []string {
 	lines := slices.DeleteFunc(f.Chart.Caption(), func(line string) bool { return strings.Contains(line, f.machine) })
 	for i := range lines {
 		for _, caveat := range f.Chart.Caveats() {
@@ -61,12 +61,12 @@ func (f *Figure) Caption() []string {
 }
 
 // Data returns the chart's data as a table, or nil if the chart has no table.
-func (f *Figure) Data() *Table {
+func (f *figure) Data() *dataTable {
 	head, rows := f.Chart.Table()
 	if len(rows) == 0 {
 		return nil
 	}
-	t := &Table{Caption: literal(f.Chart.Title() + ": " + f.Chart.Subtitle() + ". ? marks an unreliable " + f.Chart.Points() + ".")}
+	t := &dataTable{Caption: literal(f.Chart.Title() + ": " + f.Chart.Subtitle() + ". ? marks an unreliable " + f.Chart.Points() + ".")}
 	series := map[string]bool{}
 	for _, s := range f.Chart.Series() {
 		series[s.Name] = true
@@ -74,17 +74,17 @@ func (f *Figure) Data() *Table {
 	for _, h := range head {
 		if name, _, _ := strings.Cut(h, " (hypothetical)"); series[name] {
 			t.variant(name)
-			t.Columns[len(t.Columns)-1].Head += Text(h[len(name):])
+			t.Columns[len(t.Columns)-1].Head += richText(h[len(name):])
 			continue
 		}
 		t.column(h)
 	}
 	for _, r := range rows {
-		row := Row{}
+		row := tableRow{}
 		for _, text := range r {
-			c := Cell{Text: literal(text)}
+			c := tableCell{Text: literal(text)}
 			if strings.HasSuffix(text, " ?") {
-				c.Mark = Doubtful
+				c.Mark = doubtful
 			}
 			row.Cells = append(row.Cells, c)
 		}
@@ -94,11 +94,11 @@ func (f *Figure) Data() *Table {
 }
 
 // literal is a text that may have marks in it that are none.
-func literal(s string) Text {
+func literal(s string) richText {
 	for strings.Contains(s, "**") {
 		s = strings.ReplaceAll(s, "**", "* *")
 	}
-	return Text(strings.ReplaceAll(s, "`", "'"))
+	return richText(strings.ReplaceAll(s, "`", "'"))
 }
 
 // theme is the style sheet of the charts, in which the reader chooses the colours by

@@ -11,7 +11,7 @@ import (
 )
 
 // figuresOf returns the plots of r with those kinds or names.
-func (m *model) figuresOf(r *measured.Run, names ...string) (list []*Figure) {
+func (m *model) figuresOf(r *measured.Run, names ...string) (list []*figure) {
 	if m.charts[r] == nil {
 		m.charts[r] = plot.ForPage(r, m.variantNames())
 	}
@@ -20,14 +20,14 @@ func (m *model) figuresOf(r *measured.Run, names ...string) (list []*Figure) {
 			m.drawn++
 			command := commandOf(r)
 			command.Text += " && xbench plot -kind " + c.Kind
-			list = append(list, &Figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: c, Command: command, machine: r.Env.Fingerprint()})
+			list = append(list, &figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: c, Command: command, machine: r.Env.Fingerprint()})
 		}
 	}
 	return list
 }
 
 // figures returns each plot with those kinds or names from the first run that has it.
-func (m *model) figures(names ...string) (list []Block) {
+func (m *model) figures(names ...string) (list []block) {
 	seen := map[string]bool{}
 	for _, r := range m.runs {
 		for _, f := range m.figuresOf(r, names...) {
@@ -41,7 +41,7 @@ func (m *model) figures(names ...string) (list []Block) {
 }
 
 // overview returns the overview plot of r, or nil.
-func (m *model) overview(r *measured.Run) *Figure {
+func (m *model) overview(r *measured.Run) *figure {
 	if list := m.figuresOf(r, "overview"); len(list) > 0 {
 		return list[0]
 	}
@@ -61,6 +61,6 @@ func (m *model) colours() map[string]string {
 	return of
 }
 
-func commandOf(r *measured.Run) *Command {
-	return &Command{Text: format.Command(r.Command), Makes: "Reproduce"}
+func commandOf(r *measured.Run) *shellCommand {
+	return &shellCommand{Text: format.Command(r.Command), Makes: "Reproduce"}
 }

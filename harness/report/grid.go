@@ -21,7 +21,7 @@ func EvidenceTable(f *evidence.File, percent func(share float64) string, variant
 // LimitsTable returns what limits each predicted curve at its end.
 func LimitsTable(curves []evidence.Curve) Grid { return limitsTable(curves).plainCells("") }
 
-func (t *Table) plainCells(variant string) (g Grid) {
+func (t *dataTable) plainCells(variant string) (g Grid) {
 	if t == nil {
 		return g
 	}

@@ -49,7 +49,7 @@ var tooltip = regexp.MustCompile(`<circle class="pt [^>]*><title>[^<]*</title></
 // layouts of the plots, then the plots of collapsed sections, then the tooltips, and at last the
 // later plots of long sections.
 func WriteHTML(w io.Writer, r *Report) error {
-	drawn := map[*Figure]drawing{}
+	drawn := map[*figure]drawing{}
 	for level := fullDetail; ; level++ {
 		html, err := render(r, level, drawn)
 		if err != nil {
@@ -66,10 +66,10 @@ func WriteHTML(w io.Writer, r *Report) error {
 }
 
 // render keeps the plots in drawn, because a later level needs only parts of them.
-func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) {
+func render(r *Report, level detail, drawn map[*figure]drawing) ([]byte, error) {
 	lead, beside := r.firstPlots()
-	draw := func(f *Figure) (drawing, error) {
-		folded := slices.ContainsFunc(r.Sections, func(s *Section) bool { return s.Folded && slices.Contains(s.Blocks, Block(f)) })
+	draw := func(f *figure) (drawing, error) {
+		folded := slices.ContainsFunc(r.Sections, func(s *section) bool { return s.Folded && slices.Contains(s.Blocks, block(f)) })
 		if folded && level >= noFoldedPlots || level >= fewPlots && plotsBefore(r, f) >= mostPlots {
 			return drawing{}, nil
 		}
@@ -106,7 +106,7 @@ func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) 
 	err = t.Execute(&b, struct {
 		*Report
 		opening
-		Lead, Beside *Figure
+		Lead, Beside *figure
 		Style        template.CSS
 		Script       template.JS
 		ScriptHash   string
@@ -116,10 +116,10 @@ func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) 
 }
 
 // plotsBefore counts the plots that precede f in its section.
-func plotsBefore(r *Report, f *Figure) (n int) {
+func plotsBefore(r *Report, f *figure) (n int) {
 	for _, s := range r.Sections {
-		for _, b := range s.Blocks[:max(slices.Index(s.Blocks, Block(f)), 0)] {
-			if _, ok := b.(*Figure); ok {
+		for _, b := range s.Blocks[:max(slices.Index(s.Blocks, block(f)), 0)] {
+			if _, ok := b.(*figure); ok {
 				n++
 			}
 		}
@@ -148,7 +148,7 @@ func hiding(variants []string) string {
 const otherColumns = 8
 
 // columns ties the columns of t to the rules of hiding. An attribute in every cell would be a sixth of a large page.
-func columns(t *Table) template.CSS {
+func columns(t *dataTable) template.CSS {
 	var b strings.Builder
 	for i, c := range t.Columns {
 		if c.Variant != "" {
@@ -169,15 +169,15 @@ func short(name string) string {
 }
 
 // blocks puts figures that follow one another into a block, which is drawn as a grid.
-func blocks(list []Block) (out []any) {
-	var grid []*Figure
+func blocks(list []block) (out []any) {
+	var grid []*figure
 	flush := func() {
 		if grid != nil {
 			out, grid = append(out, grid), nil
 		}
 	}
 	for _, b := range list {
-		if f, ok := b.(*Figure); ok {
+		if f, ok := b.(*figure); ok {
 			grid = append(grid, f)
 			continue
 		}
@@ -190,26 +190,26 @@ func blocks(list []Block) (out []any) {
 
 func kindOf(b any) string {
 	switch b.(type) {
-	case Paragraph:
+	case paragraph:
 		return "paragraph"
-	case Note:
+	case note:
 		return "note"
-	case List:
+	case list:
 		return "list"
-	case Heading:
+	case heading:
 		return "heading"
-	case Terms:
+	case terms:
 		return "terms"
-	case *Table:
+	case *dataTable:
 		return "table"
-	case []*Figure:
+	case []*figure:
 		return "figures"
 	}
 	panic(fmt.Sprintf("report: no template for %T", b))
 }
 
 // htmlCells returns the head and the body of t.
-func htmlCells(t *Table) template.HTML {
+func htmlCells(t *dataTable) template.HTML {
 	attributes := func(class, variant string) (text string) {
 		if class != "" {
 			text = ` class="` + template.HTMLEscapeString(class) + `"`
@@ -219,7 +219,7 @@ func htmlCells(t *Table) template.HTML {
 		}
 		return text
 	}
-	return template.HTML(t.grid(func(c Cell, _ bool) string { return string(c.Text.HTML()) }).HTML(func(n, k int) string {
+	return template.HTML(t.grid(func(c tableCell, _ bool) string { return string(c.Text.HTML()) }).HTML(func(n, k int) string {
 		if n == 0 {
 			return attributes(when(t.Columns[k].Number, "n"), t.Columns[k].Variant)
 		}
@@ -238,7 +238,7 @@ func htmlCells(t *Table) template.HTML {
 
 // class is the class of a cell.
 // In a table with columns of variants, most cells are plain numbers. To save space, a cell without a class is one there.
-func class(t *Table, c Column, cell Cell, again bool) string {
+func class(t *dataTable, c tableColumn, cell tableCell, again bool) string {
 	var names []string
 	if c.Number {
 		names = append(names, "n")
@@ -246,11 +246,11 @@ func class(t *Table, c Column, cell Cell, again bool) string {
 	if again {
 		names = append(names, "again")
 	}
-	if cell.Mark != Plain {
+	if cell.Mark != unmarked {
 		names = append(names, string(cell.Mark))
 	}
 	switch all := strings.Join(names, " "); {
-	case !slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Variant != "" }):
+	case !slices.ContainsFunc(t.Columns, func(c tableColumn) bool { return c.Variant != "" }):
 		return all
 	case all == "n":
 		return ""
@@ -260,4 +260,4 @@ func class(t *Table, c Column, cell Cell, again bool) string {
 }
 
 // wide reports whether a table is printed on a page that lies on its side.
-func wide(t *Table) bool { return len(t.Columns) > 10 }
+func wide(t *dataTable) bool { return len(t.Columns) > 10 }

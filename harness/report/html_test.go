@@ -11,7 +11,7 @@ import (
 )
 
 func TestSizeAndOrder(t *testing.T) {
-	paper, err := Find("../../results/paper")
+	paper, err := find("../../results/paper")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -19,7 +19,7 @@ func TestSizeAndOrder(t *testing.T) {
 	stored, err := result.List(filepath.Dir(paper[0].Path))
 	reversed := slices.Clone(paper)
 	slices.Reverse(reversed)
-	if kept := len(Current(reversed)); err != nil || len(paper) != len(stored) || kept != len(stored) {
+	if kept := len(current(reversed)); err != nil || len(paper) != len(stored) || kept != len(stored) {
 		t.Errorf("the report takes %d of %d files, and %d in reverse order (%v)", len(paper), len(stored), kept, err)
 	}
 	large := append(slices.DeleteFunc(slices.Clone(paper), func(f File) bool { return f.Run != nil }), File{Run: sample.Large()})
@@ -53,7 +53,7 @@ func TestSizeAndOrder(t *testing.T) {
 
 func TestOmittedPlotNamesItsCommand(t *testing.T) {
 	run := func() sample.Work { return sample.Work{Workload: "txn", Threads: 1, Times: three} }
-	page, err := render(of(t, sample.Run(run()), sample.Run(run())), noFoldedPlots, map[*Figure]drawing{})
+	page, err := render(of(t, sample.Run(run()), sample.Run(run())), noFoldedPlots, map[*figure]drawing{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,14 +71,14 @@ func TestOnlyTheLastLevelShortensASection(t *testing.T) {
 	}
 	r.Sections = nil
 	for _, plots := range []int{2, mostPlots + 3} {
-		s := &Section{Blocks: []Block{&Table{}}}
+		s := &section{Blocks: []block{&dataTable{}}}
 		for range plots {
 			s.Blocks = append(s.Blocks, new(*r.Overview))
 		}
 		r.Sections = append(r.Sections, s)
 	}
 	for level, want := range map[detail]int{noTooltips: 0, fewPlots: 3} {
-		page, err := render(r, level, map[*Figure]drawing{})
+		page, err := render(r, level, map[*figure]drawing{})
 		if got := strings.Count(string(page), "Omitted to keep"); err != nil || got != want {
 			t.Errorf("level %d omits %d plots, want %d (%v)", level, got, want, err)
 		}

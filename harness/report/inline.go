@@ -7,7 +7,7 @@ import (
 )
 
 // HTML returns the text with its Markdown markup converted to HTML.
-func (t Text) HTML() template.HTML {
+func (t richText) HTML() template.HTML {
 	var b strings.Builder
 	bold := false
 	whole := strings.ReplaceAll(string(t), " %", "\u00a0%") // a number stays with its unit
@@ -39,6 +39,6 @@ func (t Text) HTML() template.HTML {
 }
 
 // Plain returns the text without its markup.
-func (t Text) Plain() string {
+func (t richText) Plain() string {
 	return strings.NewReplacer("`", "", "**", "").Replace(string(t))
 }

@@ -28,25 +28,25 @@ func Load(path string) (File, error) {
 	return File{Path: path, Run: run, Evidence: found}, err
 }
 
-// Find returns the default files for a report. It looks in the first of the given folders that
+// find returns the default files for a report. It looks in the first of the given folders that
 // contains a run. There it finds the machine with the newest run, and returns that machine's
 // newest file of each kind. Two runs count as the same kind if they have the same workloads and
 // agree on the flags that change what is measured.
-func Find(dirs ...string) ([]File, error) {
+func find(dirs ...string) ([]File, error) {
 	var first error
 	for _, dir := range dirs {
 		newest, err := result.Newest(dir)
 		if err == nil {
-			return Folder(filepath.Dir(newest))
+			return folder(filepath.Dir(newest))
 		}
 		first = cmp.Or(first, err)
 	}
 	return nil, first
 }
 
-// Folder loads the result files in dir and returns those that [Current] selects, newest first.
-// If the folder has no result files, Folder uses its subfolder with the newest run.
-func Folder(dir string) ([]File, error) {
+// folder loads the result files in dir and returns those that [current] selects, newest first.
+// If the folder has no result files, folder uses its subfolder with the newest run.
+func folder(dir string) ([]File, error) {
 	stored, err := result.List(dir)
 	if err != nil {
 		return nil, fmt.Errorf("read results: %w", err)
@@ -63,17 +63,17 @@ func Folder(dir string) ([]File, error) {
 	}
 	if len(files) == 0 {
 		if newest, err := result.Newest(dir); err == nil && filepath.Dir(newest) != filepath.Clean(dir) {
-			return Folder(filepath.Dir(newest))
+			return folder(filepath.Dir(newest))
 		}
 		return nil, fmt.Errorf("no result files in %s: create some with xbench run", dir)
 	}
-	return Current(files), nil
+	return current(files), nil
 }
 
-// Current selects the newest file of each kind from files, which must be sorted newest first. It
+// current selects the newest file of each kind from files, which must be sorted newest first. It
 // also keeps an older run or check that covers something that the newer files do not, and a file
 // that records a violation that no newer file has resolved.
-func Current(files []File) (current []File) {
+func current(files []File) (current []File) {
 	for i, f := range files {
 		if !slices.ContainsFunc(current, f.replacedBy) || unresolved(f, files[:i]) || adds(f, current) {
 			current = append(current, f)
@@ -116,8 +116,8 @@ func hasCounters(r *measured.Run) bool {
 	return slices.ContainsFunc(r.Rows, func(row measured.Row) bool { return len(row.Counters) > 0 })
 }
 
-// IsFolder reports whether path is a folder.
-func IsFolder(path string) bool {
+// isFolder reports whether path is a folder.
+func isFolder(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
 }

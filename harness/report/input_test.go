@@ -21,7 +21,7 @@ func TestOnlyCountersReplaceCounters(t *testing.T) {
 		newer, older bool
 		want         int
 	}{{false, false, 1}, {false, true, 2}, {true, false, 1}, {true, true, 1}} {
-		if got := len(Current([]File{file(c.newer), file(c.older)})); got != c.want {
+		if got := len(current([]File{file(c.newer), file(c.older)})); got != c.want {
 			t.Errorf("%+v: %d files", c, got)
 		}
 	}

@@ -27,7 +27,7 @@ type piece struct {
 // lists and then the plots, longest first, and adds a note that says so.
 func WriteMarkdown(w io.Writer, r *Report) error {
 	b := &strings.Builder{}
-	fmt.Fprintf(b, "# %s\n\n%s\n\n%s\n", r.Title, escaped(Text(r.Subtitle)), escaped(r.Asked))
+	fmt.Fprintf(b, "# %s\n\n%s\n\n%s\n", r.Title, escaped(richText(r.Subtitle)), escaped(r.Asked))
 	for _, t := range r.Answer {
 		fmt.Fprintf(b, "\n- %s", escaped(t))
 	}
@@ -65,12 +65,12 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 			}
 			p := piece{text: b.String()}
 			switch x := x.(type) {
-			case *Figure:
+			case *figure:
 				p.rank = 2
 				if x.Chart.Kind == "cost" { // what the designs differ in most, and in no table
 					p.rank = 1
 				}
-			case *Table:
+			case *dataTable:
 				if x.Fold != "" || s.Folded {
 					p.rank = 3
 				}
@@ -113,23 +113,23 @@ func fit(pieces []piece) (left int) {
 	return left
 }
 
-func writeBlock(b *strings.Builder, x Block) error {
+func writeBlock(b *strings.Builder, x block) error {
 	switch x := x.(type) {
-	case Paragraph:
+	case paragraph:
 		b.WriteString(escaped(x.Text) + "\n")
-	case Note:
+	case note:
 		b.WriteString("> " + escaped(x.Text) + "\n")
-	case Heading:
+	case heading:
 		b.WriteString("### " + x.Title + "\n")
-	case List:
+	case list:
 		for _, t := range x.Items {
 			b.WriteString("- " + escaped(t) + "\n")
 		}
-	case Terms:
+	case terms:
 		for _, t := range x {
 			fmt.Fprintf(b, "- **%s**: %s\n", escaped(t.Name), escaped(t.Means))
 		}
-	case *Table:
+	case *dataTable:
 		if x.Fold == "" {
 			writeTable(b, x)
 			break
@@ -137,7 +137,7 @@ func writeBlock(b *strings.Builder, x Block) error {
 		fmt.Fprintf(b, "<details><summary>%s</summary>\n\n", html.EscapeString(x.Fold))
 		writeTable(b, x)
 		b.WriteString("\n</details>\n")
-	case *Figure:
+	case *figure:
 		writeFigure(b, x)
 	default:
 		return fmt.Errorf("report: no Markdown for %T", x)
@@ -145,7 +145,7 @@ func writeBlock(b *strings.Builder, x Block) error {
 	return nil
 }
 
-func writeTable(b *strings.Builder, t *Table) {
+func writeTable(b *strings.Builder, t *dataTable) {
 	if t.Caption != "" {
 		b.WriteString(escaped(t.Caption) + "\n\n")
 	}
@@ -156,13 +156,13 @@ func writeTable(b *strings.Builder, t *Table) {
 	writeCommand(b, t.Command)
 }
 
-func writeCommand(b *strings.Builder, c *Command) {
+func writeCommand(b *strings.Builder, c *shellCommand) {
 	if c != nil {
 		fmt.Fprintf(b, "\n<sub>%s: %s</sub>\n", c.Makes, format.Code(c.Text))
 	}
 }
 
-func writeFigure(b *strings.Builder, f *Figure) {
+func writeFigure(b *strings.Builder, f *figure) {
 	fmt.Fprintf(b, "<details><summary>%s</summary>\n\n%s\n", html.EscapeString(f.Chart.Title()), escaped(literal(f.Chart.Alt())))
 	if t := f.Data(); t != nil {
 		b.WriteString("\n")
@@ -181,11 +181,11 @@ var markup = strings.NewReplacer(
 
 // escaped keeps code and what matters, and makes harmless what else Markdown would take
 // for its own.
-func escaped(t Text) string {
+func escaped(t richText) string {
 	return outsideCode(t, func(s string) string { return strings.ReplaceAll(markup.Replace(s), "|", `\|`) })
 }
 
-func outsideCode(t Text, escape func(string) string) string {
+func outsideCode(t richText, escape func(string) string) string {
 	parts := strings.Split(string(t), "`")
 	for i := 0; i < len(parts); i += 2 {
 		parts[i] = escape(parts[i])
@@ -194,12 +194,12 @@ func outsideCode(t Text, escape func(string) string) string {
 }
 
 // markdownCell leaves the bars to [format.Table.Markdown].
-func markdownCell(c Cell, again bool) string {
+func markdownCell(c tableCell, again bool) string {
 	text := strings.ReplaceAll(outsideCode(c.Text, markup.Replace), "\n", " ")
 	if again {
 		return ""
 	}
-	if text != "" && (c.Mark == Best || c.Mark == Bad) && !strings.Contains(text, "**") {
+	if text != "" && (c.Mark == best || c.Mark == bad) && !strings.Contains(text, "**") {
 		return "**" + text + "**"
 	}
 	return text

@@ -16,10 +16,10 @@ import (
 // A model is what the sections are made from.
 type model struct {
 	files       []File
-	runs        []*measured.Run            // that compare variants; the main run is first
-	judged      []*measured.Run            // of -costs, newest first
-	variants    []variants.Variant         // that appear, in the order of the caller's, then of appearance
-	verdicts    map[string]map[string]Cell // by subject and kind of evidence
+	runs        []*measured.Run                 // that compare variants; the main run is first
+	judged      []*measured.Run                 // of -costs, newest first
+	variants    []variants.Variant              // that appear, in the order of the caller's, then of appearance
+	verdicts    map[string]map[string]tableCell // by subject and kind of evidence
 	charts      map[*measured.Run][]*plot.Chart
 	predictions []*plot.Chart
 	drawn       int // figures
@@ -34,7 +34,7 @@ type Options struct {
 }
 
 // Excluded returns the variants that any of the files shows to violate the contract, unless a newer one clears them.
-// It is [Report.Excluded] without the cost of a report.
+// It is [Report.excluded] without the cost of a report.
 func Excluded(files []File) []string { return newModel(files).failed() }
 
 func newModel(files []File) *model {
@@ -66,14 +66,14 @@ func New(files []File, o Options) (*Report, error) {
 		Asked: "A comparison of MVCC snapshot managers by throughput, latency, memory and correctness.",
 	}
 	m.recommend(r, o.Only)
-	r.Curve = m.curve(r.Excluded)
-	r.Sections = []*Section{m.throughput(), m.active(), m.latency(), m.memory(), m.against(), m.tradeOffs(), m.correct()}
+	r.Curve = m.curve(r.excluded)
+	r.Sections = []*section{m.throughput(), m.active(), m.latency(), m.memory(), m.against(), m.tradeOffs(), m.correct()}
 	if plots := m.parameters(); plots != nil {
 		r.Sections = slices.Insert(r.Sections, 0, plots)
 	}
-	stages := []*Section{m.endurance(), m.store()}
+	stages := []*section{m.endurance(), m.store()}
 	if r.Scorecard != nil {
-		r.Sections, stages = slices.Concat(stages, []*Section{m.everyWorkload(r.Overview)}, r.Sections), nil
+		r.Sections, stages = slices.Concat(stages, []*section{m.everyWorkload(r.Overview)}, r.Sections), nil
 	}
 	predicted := m.predicted()
 	predicted.Folded = m.newest(evidence.KindPrediction) == nil

@@ -17,7 +17,7 @@ func (m *model) recommend(r *Report, only []string) {
 	var sentences, caveats []string
 	failed, unlabelled := m.failed(), m.subjects()
 	failed = slices.DeleteFunc(failed, func(v string) bool { return only != nil && !slices.Contains(only, v) })
-	if r.Excluded = failed; len(failed) > 0 {
+	if r.excluded = failed; len(failed) > 0 {
 		sentences = append(sentences, exclusion(failed))
 	}
 	for i, f := range m.files { // every plot gets the same exclusions
@@ -57,11 +57,11 @@ func (m *model) recommend(r *Report, only []string) {
 		if len(names) < len(m.variants) {
 			who = " of " + and(format.Codes(names))
 		}
-		r.Caveats = append(r.Caveats, Text("Correctness"+who+" was not checked: run "+format.Code(historyCheck+m.with())+"."))
+		r.Caveats = append(r.Caveats, richText("Correctness"+who+" was not checked: run "+format.Code(historyCheck+m.with())+"."))
 	}
 }
 
-func literals(sentences []string) (texts []Text) {
+func literals(sentences []string) (texts []richText) {
 	for _, s := range sentences {
 		texts = append(texts, literal(s))
 	}

@@ -138,7 +138,7 @@ func TestViolationStaysUntilTheVariantPasses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		files, err := Folder(filepath.Dir(path))
+		files, err := folder(filepath.Dir(path))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -166,7 +166,7 @@ func TestOnlyTheSameProgramClearsAViolation(t *testing.T) {
 	passed.Explore.Find("p0", "epoch").State = evidence.Complete
 	other.Explore.Find("p0", "epoch").Program = "another"
 	for newer, want := range map[*evidence.File]string{passed: "Choose epoch", other: "Choose sharded"} {
-		if r, _ := checked(t, Current([]File{{Evidence: newer}, {Evidence: old}})...); !strings.Contains(all(r), want) {
+		if r, _ := checked(t, current([]File{{Evidence: newer}, {Evidence: old}})...); !strings.Contains(all(r), want) {
 			t.Errorf("want %q in %s", want, all(r))
 		}
 	}
@@ -189,7 +189,7 @@ func TestWhichRunDecides(t *testing.T) {
 		"failed":      {failed, full, "Choose sharded: it has 1.81× the throughput of rwmutex when measured alone on 2 CPUs.\nNot recommended: epoch violates"},
 		"fixed":       {full, failed, "Choose epoch"},
 	} {
-		r, err := New(Current([]File{{Run: c.newer}, {Run: c.older}}), Options{})
+		r, err := New(current([]File{{Run: c.newer}, {Run: c.older}}), Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -50,14 +50,14 @@ func two(rwmutex, epoch float64) map[string]float64 {
 // TestWaits: who waits in one program waits, whatever others show.
 func TestWaits(t *testing.T) {
 	m := &model{}
-	s := &Section{}
+	s := &section{}
 	for _, e := range sample.Evidence() {
 		if e.Explore != nil {
 			m.waits(s, e)
 		}
 	}
 	var got []string
-	for _, c := range s.Blocks[0].(*Table).Rows[0].Cells {
+	for _, c := range s.Blocks[0].(*dataTable).Rows[0].Cells {
 		got = append(got, c.Text.Plain())
 	}
 	if want := []string{"Commit", "waits for the lock", "waits for the lock", "12", "12", "12"}; !slices.Equal(got, want) {
@@ -96,7 +96,7 @@ func TestBroadestFirst(t *testing.T) {
 	var got []string
 	for _, s := range of(t, everything, special).Sections {
 		for _, b := range s.Blocks {
-			if f, ok := b.(*Figure); ok && s.ID == "throughput" {
+			if f, ok := b.(*figure); ok && s.ID == "throughput" {
 				got = append(got, fmt.Sprint(f.Chart.Workload, " ", strings.Contains(f.Command.Text, "-slices=7")))
 			}
 		}
@@ -125,16 +125,16 @@ func TestOnlyCosts(t *testing.T) {
 			filled := false
 			for _, b := range s.Blocks {
 				switch b := b.(type) {
-				case *Table:
+				case *dataTable:
 					filled = filled || len(b.Rows) > 0
 					for _, row := range b.Rows {
 						if len(row.Cells) != len(b.Columns) {
 							t.Errorf("%s, %s: a row of %d under %d heads: %s", name, s.ID, len(row.Cells), len(b.Columns), b.Caption)
 						}
 					}
-				case *Figure, Terms:
+				case *figure, terms:
 					filled = true
-				case Note:
+				case note:
 					filled = filled || strings.Contains(string(b.Text), "`")
 				}
 			}
@@ -213,7 +213,7 @@ func TestCommands(t *testing.T) {
 	figures, ids := 0, map[string]bool{}
 	for _, s := range r.Sections {
 		for _, b := range s.Blocks {
-			f, ok := b.(*Figure)
+			f, ok := b.(*figure)
 			if !ok {
 				continue
 			}

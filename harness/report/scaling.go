@@ -12,7 +12,7 @@ import (
 const curveCounts, curveCPUs = 3, 4
 
 // curve returns the store's scaling curve in the main run, or else that of the first workload that has one, or nil.
-func (m *model) curve(excluded []string) *Figure {
+func (m *model) curve(excluded []string) *figure {
 	if len(m.runs) == 0 {
 		return nil
 	}
@@ -49,7 +49,7 @@ func curveRows(r *measured.Run, least int) (rows []measured.Row) {
 }
 
 // fits returns the table of the Universal Scalability Law for the first run with enough thread counts, or nothing.
-func fits(runs ...*measured.Run) []Block {
+func fits(runs ...*measured.Run) []block {
 	for _, r := range runs {
 		curves := *r
 		curves.Rows = curveRows(r, stats.MinPoints)
@@ -59,7 +59,7 @@ func fits(runs ...*measured.Run) []Block {
 		if len(all) == 0 {
 			continue
 		}
-		t := &Table{
+		t := &dataTable{
 			Fold: "Scalability fits", Command: commandOf(r),
 			Caption: literal("The Universal Scalability Law, fitted to the medians (" + all[0].Mode + "). " +
 				"The figures are rough estimates without an interval. A dash means that there is no fit; " +
@@ -69,11 +69,11 @@ func fits(runs ...*measured.Run) []Block {
 		t.variant(curves.Variants()...)
 		for _, s := range all {
 			texts := fitTexts(s)
-			for i, name := range []Text{"contention σ", "coherency κ", "threads at the peak"} {
+			for i, name := range []richText{"contention σ", "coherency κ", "threads at the peak"} {
 				t.put(plain(code(s.Workload), name), s.Variant, flagged(texts[i], s.Doubtful && s.Fit != nil))
 			}
 		}
-		return []Block{t}
+		return []block{t}
 	}
 	return nil
 }

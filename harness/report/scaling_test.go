@@ -48,11 +48,11 @@ func TestCurveFollowsTheVerdict(t *testing.T) {
 
 func TestFitsAreInTables(t *testing.T) {
 	for cpus, peak := range map[int]string{4: "", 12: "over 12", 64: "43"} {
-		var got, want []Text
+		var got, want []richText
 		for _, s := range of(t, machine(cpus)).Sections {
 			for _, b := range s.Blocks {
-				if table, ok := b.(*Table); ok && table.Fold == "Scalability fits" {
-					epoch := slices.IndexFunc(table.Columns, func(c Column) bool { return c.Variant == "epoch" })
+				if table, ok := b.(*dataTable); ok && table.Fold == "Scalability fits" {
+					epoch := slices.IndexFunc(table.Columns, func(c tableColumn) bool { return c.Variant == "epoch" })
 					for _, row := range table.Rows {
 						got = append(got, row.Cells[epoch].Text)
 					}
@@ -60,7 +60,7 @@ func TestFitsAreInTables(t *testing.T) {
 			}
 		}
 		if peak != "" { // four counts are too few
-			want = slices.Repeat([]Text{"0.06", "0.0005", Text(peak)}, 4) // for the store's workloads and txn
+			want = slices.Repeat([]richText{"0.06", "0.0005", richText(peak)}, 4) // for the store's workloads and txn
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("%d CPUs: epoch has %q, want %q", cpus, got, want)

@@ -12,8 +12,8 @@ import (
 const rival = "epoch"
 
 // against compares every variant of the main run with the rival.
-func (m *model) against() *Section {
-	s := &Section{ID: "against", Title: "Where other designs beat " + rival}
+func (m *model) against() *section {
+	s := &section{ID: "against", Title: "Where other designs beat " + rival}
 	var run *summary.Summary
 	var all []summary.Comparison
 	if len(m.runs) > 0 {
@@ -26,7 +26,7 @@ func (m *model) against() *Section {
 		return s
 	}
 	if list := wins(run, all, func(c summary.Comparison) bool { return c.Faster }); len(list.Items) > 0 {
-		s.add(Paragraph{"Significantly higher throughput than " + code(rival) + ":"}, list)
+		s.add(paragraph{"Significantly higher throughput than " + code(rival) + ":"}, list)
 	} else {
 		s.say("This run shows no variant to be significantly faster than " + code(rival) + " on any workload.")
 	}
@@ -34,20 +34,20 @@ func (m *model) against() *Section {
 		return !c.Faster && c.Ratio.Lo > 1 && c.Ratio.Median > 1+rank.Margin
 	}
 	if list := wins(run, all, ahead); len(list.Items) > 0 {
-		s.add(Paragraph{"Ahead, but with too few samples to exclude chance among so many comparisons:"}, list)
+		s.add(paragraph{"Ahead, but with too few samples to exclude chance among so many comparisons:"}, list)
 	}
 	behind := slices.DeleteFunc(slices.Clone(run.Variants), func(v string) bool {
 		return v == rival || slices.ContainsFunc(all, func(c summary.Comparison) bool { return c.Variant == v && (c.Faster || ahead(c)) })
 	})
 	if len(behind) > 0 && len(behind) < len(run.Variants)-1 {
-		s.say(Text("This run shows no lead in throughput for " + and(format.Codes(behind)) + "."))
+		s.say(richText("This run shows no lead in throughput for " + and(format.Codes(behind)) + "."))
 	}
 	s.add(ratioTable(run, all))
 	return s
 }
 
 // wins lists the selected comparisons, one item for each variant and thread count.
-func wins(run *summary.Summary, all []summary.Comparison, selected func(summary.Comparison) bool) (list List) {
+func wins(run *summary.Summary, all []summary.Comparison, selected func(summary.Comparison) bool) (list list) {
 	for _, v := range run.Variants {
 		name, threads := code(v), 0
 		if of := run.Run.Designs.Of(v).Models; of != "" {
@@ -57,7 +57,7 @@ func wins(run *summary.Summary, all []summary.Comparison, selected func(summary.
 			if c.Variant != v || !selected(c) {
 				continue
 			}
-			text := code(c.Workload) + Text(" "+format.Factor(c.Ratio.Median)+"×")
+			text := code(c.Workload) + richText(" "+format.Factor(c.Ratio.Median)+"×")
 			if c.Unreliable {
 				text += " (unreliable)"
 			}
@@ -66,15 +66,15 @@ func wins(run *summary.Summary, all []summary.Comparison, selected func(summary.
 				continue
 			}
 			threads = c.Threads
-			list.Items = append(list.Items, name+Text(" with "+format.Plural(threads, "thread")+": ")+text)
+			list.Items = append(list.Items, name+richText(" with "+format.Plural(threads, "thread")+": ")+text)
 		}
 	}
 	return list
 }
 
 // ratioTable has the comparisons with the fewest and the most threads.
-func ratioTable(run *summary.Summary, all []summary.Comparison) *Table {
-	t := &Table{
+func ratioTable(run *summary.Summary, all []summary.Comparison) *dataTable {
+	t := &dataTable{
 		Fold: "Ratios on every workload", Command: commandOf(run.Run),
 		Caption: "Throughput divided by that of " + code(rival) + literal(" ("+run.Mode+"), with its confidence interval. ? marks an unreliable measurement."),
 	}
@@ -90,7 +90,7 @@ func ratioTable(run *summary.Summary, all []summary.Comparison) *Table {
 		}
 		cell := flagged(text, c.Unreliable)
 		if c.Faster && !c.Unreliable {
-			cell.Mark = Best
+			cell.Mark = best
 		}
 		t.put(plain(code(c.Workload), whole(c.Threads)), c.Variant, cell)
 	}

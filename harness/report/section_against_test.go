@@ -19,7 +19,7 @@ func TestEveryWinOverEpochIsListed(t *testing.T) {
 			sample.Add(run, sample.Work{Workload: "txn", Threads: 1 << i, Slices: samples, Times: map[string]float64{"rwmutex": 90, "sharded": ns, "epoch": 20}})
 		}
 		sections := of(t, run).Sections
-		got := fmt.Sprint(sections[slices.IndexFunc(sections, func(s *Section) bool { return s.ID == "against" })].Blocks)
+		got := fmt.Sprint(sections[slices.IndexFunc(sections, func(s *section) bool { return s.ID == "against" })].Blocks)
 		if !strings.Contains(got, want) || strings.Count(got, "`txn`") != 1 || !strings.Contains(got, "`sharded` (model of Some DB) with 2 threads: `txn`") {
 			t.Errorf("%d samples: %s", samples, got)
 		}

@@ -9,8 +9,8 @@ import (
 	"xidlab/internal/measured"
 )
 
-func (m *model) otherRuns() *Section {
-	var plots []Block
+func (m *model) otherRuns() *section {
+	var plots []block
 	for _, r := range m.runs[min(len(m.runs), 1):] {
 		if f := m.overview(r.Without(m.failed())); f != nil {
 			plots = append(plots, f)
@@ -19,14 +19,14 @@ func (m *model) otherRuns() *Section {
 	return m.measuredSection("runs", "Other runs", "xbench run -workload NAMES", "These runs do not affect the recommendation.", plots)
 }
 
-func (m *model) response() *Section {
+func (m *model) response() *section {
 	return m.measuredSection("response", "Response times", "xbench run -rate RATES",
 		"At a fixed rate, response time counts from a request's scheduled start, which avoids coordinated omission.",
 		m.figures("response"), m.measures("", "Response time: "+percentilesLegend, func(r *measured.Run, row *measured.Row) (list []measure) {
 			for _, x := range row.Responses {
 				c := percentiles(x.Latency, r.Disturbed(row, x.Slices...))
 				if x.Saturated() {
-					c = Cell{"saturated: " + c.Text, Doubtful}
+					c = tableCell{"saturated: " + c.Text, doubtful}
 				}
 				list = append(list, measure{x.Loop(), c})
 			}
@@ -34,7 +34,7 @@ func (m *model) response() *Section {
 		}))
 }
 
-func (m *model) failures() *Section {
+func (m *model) failures() *section {
 	return m.measuredSection("refused", "Serialization failures", "xbench run -workload ssi",
 		"A false positive aborts a transaction that could have committed serializably. False positives come from a deterministic simulation.",
 		m.measures("", "Failed transactions and reads.", metrics(
@@ -45,27 +45,27 @@ func (m *model) failures() *Section {
 			"answers-too-old", "snapshot-too-old errors in the trace")))
 }
 
-func (m *model) horizon() *Section {
+func (m *model) horizon() *section {
 	return m.measuredSection("horizon", "Horizon lag", "xbench run -workload retain,mixed",
 		"Lag is counted in transactions, not in time. A faster variant can therefore show more lag, because it begins more transactions while a reader stalls.", m.figures("horizon"))
 }
 
-func (m *model) collector() *Section {
+func (m *model) collector() *section {
 	return m.measuredSection("gc", "Go garbage collector", "xbench run -gc off,ballast",
 		"Pauses appear only for cases in which a GC cycle ran.", m.figures("memory-pauses", "memory-collected"))
 }
 
-func (m *model) counters() *Section {
-	var meanings Terms
+func (m *model) counters() *section {
+	var meanings terms
 	blocks := m.measures("", "Events per 1000 operations. A gauge is the value at the end of a sample.", func(_ *measured.Run, row *measured.Row) (list []measure) {
 		for _, c := range row.Counters {
-			if term := (Term{literal(c.Name), literal(c.Meaning)}); !slices.Contains(meanings, term) {
+			if term := (term{literal(c.Name), literal(c.Meaning)}); !slices.Contains(meanings, term) {
 				meanings = append(meanings, term)
 			}
 			if c.Gauge {
 				c.Name += " (gauge)"
 			}
-			list = append(list, measure{c.Name, Cell{Text: counted(c.Value)}})
+			list = append(list, measure{c.Name, tableCell{Text: counted(c.Value)}})
 		}
 		return list
 	})
@@ -75,8 +75,8 @@ func (m *model) counters() *Section {
 	return m.measuredSection("why", "Event counters", "xbench run -explain", "Retries, waits and other events that explain a variant's cost.", blocks)
 }
 
-func (m *model) glossary() *Section {
-	terms := Terms{
+func (m *model) glossary() *section {
+	terms := terms{
 		{"Sample", "The work of all threads in one short time window."},
 		{"Speed-up", "The median throughput ratio of samples taken next to each other in random order."},
 		{"Best other design", "The fastest variant of another design in the same setting. The epoch variants count as one design."},
@@ -95,13 +95,13 @@ func (m *model) glossary() *Section {
 			}
 			seen[name] = true
 			if row.Facts.Kind == measured.KindTrace {
-				terms = append(terms, Term{code(name), "replay of a recorded trace"})
+				terms = append(terms, term{code(name), "replay of a recorded trace"})
 			} else if l, _ := oltp.Find(name); l != nil {
-				terms = append(terms, Term{code(name), literal(l.Summary())})
+				terms = append(terms, term{code(name), literal(l.Summary())})
 			} else if found, err := workload.Find(name); err == nil {
-				terms = append(terms, Term{code(name), literal(found[0].Summary())})
+				terms = append(terms, term{code(name), literal(found[0].Summary())})
 			}
 		}
 	}
-	return &Section{ID: "glossary", Title: "Glossary and workloads", Blocks: []Block{terms}}
+	return &section{ID: "glossary", Title: "Glossary and workloads", Blocks: []block{terms}}
 }

@@ -9,8 +9,8 @@ import (
 
 // measuredSection returns a section with an introduction and its blocks, or with the
 // command that measures them if there are none.
-func (m *model) measuredSection(id, title, command string, intro Text, blocks ...[]Block) *Section {
-	s := &Section{ID: id, Title: title}
+func (m *model) measuredSection(id, title, command string, intro richText, blocks ...[]block) *section {
+	s := &section{ID: id, Title: title}
 	if all := slices.Concat(blocks...); len(all) > 0 {
 		s.say(intro)
 		s.add(all...)
@@ -20,18 +20,18 @@ func (m *model) measuredSection(id, title, command string, intro Text, blocks ..
 	return s
 }
 
-func (m *model) throughput() *Section {
+func (m *model) throughput() *section {
 	return m.measuredSection("throughput", "Throughput against threads", "xbench run",
 		"`xbench plot` adds the other pinning and Go GC modes.",
 		m.figures("throughput", "trace"), fits(m.runs...))
 }
 
-func (m *model) active() *Section {
+func (m *model) active() *section {
 	return m.measuredSection("active", "Cost against open transactions", "xbench run -workload txn-snapshot",
 		"A variant that copies the active set takes longer for each snapshot the more transactions are open.", m.figures("cost"))
 }
 
-func (m *model) latency() *Section {
+func (m *model) latency() *section {
 	plots := m.figures("latency-txn", "latency-long-readers")
 	if len(plots) == 0 {
 		plots = m.figures("latency")
@@ -49,7 +49,7 @@ func (m *model) latency() *Section {
 		}))
 }
 
-func (m *model) memory() *Section {
+func (m *model) memory() *section {
 	return m.measuredSection("memory", "Memory", "xbench run",
 		"Retained memory is the growth of the live heap during one short sample. It includes memory that a variant frees later.",
 		m.figures("memory-bytes", "memory-retained"),
@@ -57,21 +57,21 @@ func (m *model) memory() *Section {
 			if row.AllocsPerOp < 0 {
 				return nil
 			}
-			return []measure{{"allocations", Cell{Text: counted(row.AllocsPerOp)}}}
+			return []measure{{"allocations", tableCell{Text: counted(row.AllocsPerOp)}}}
 		}))
 }
 
-func (m *model) tradeOffs() *Section {
-	s := &Section{ID: "choose", Title: "Trade-offs"}
-	t := &Table{Caption: "Properties of each design that the benchmarks do not show."}
+func (m *model) tradeOffs() *section {
+	s := &section{ID: "choose", Title: "Trade-offs"}
+	t := &dataTable{Caption: "Properties of each design that the benchmarks do not show."}
 	t.column("Variant", "Design", "Snapshot cost", "Blocking", "Xid order", "Memory", "Snapshot too old", "Consider it if")
 	for _, v := range m.variants {
-		row := Row{Variant: v.Name, Group: true, Cells: plain(code(v.Name))}
+		row := tableRow{Variant: v.Name, Group: true, Cells: plain(code(v.Name))}
 		for _, text := range []string{string(literal(v.Summary)), v.Price.Snapshot, v.Price.Blocks, v.Price.Order, v.Price.Memory, v.Price.Stale, v.Price.If} {
-			row.Cells = append(row.Cells, Cell{Text: Text(cmp.Or(text, "–"))})
+			row.Cells = append(row.Cells, tableCell{Text: richText(cmp.Or(text, "–"))})
 		}
-		if m.hasVerdict(v.Name, Bad) {
-			row.Cells[len(row.Cells)-1] = Cell{"excluded: it failed a correctness check", Bad}
+		if m.hasVerdict(v.Name, bad) {
+			row.Cells[len(row.Cells)-1] = tableCell{"excluded: it failed a correctness check", bad}
 		}
 		t.Rows = append(t.Rows, row)
 	}
@@ -83,18 +83,18 @@ func (m *model) tradeOffs() *Section {
 	return s
 }
 
-func (m *model) correct() *Section {
-	s := &Section{ID: "correct", Title: "Correctness"}
-	t := &Table{Caption: "Results of the saved checks. They cover the executions that were tried and are not a proof."}
+func (m *model) correct() *section {
+	s := &section{ID: "correct", Title: "Correctness"}
+	t := &dataTable{Caption: "Results of the saved checks. They cover the executions that were tried and are not a proof."}
 	t.column("Variant")
 	for _, check := range checks {
 		t.column(check.title)
-		t.Notes = append(t.Notes, Text(check.title)+": "+code(check.command+m.with()))
+		t.Notes = append(t.Notes, richText(check.title)+": "+code(check.command+m.with()))
 	}
 	for _, v := range m.subjects() {
-		row := Row{Variant: v, Group: true, Cells: plain(code(v))}
+		row := tableRow{Variant: v, Group: true, Cells: plain(code(v))}
 		for _, check := range checks {
-			row.Cells = append(row.Cells, cmp.Or(m.verdicts[v][check.kind], Cell{"not checked", Doubtful}))
+			row.Cells = append(row.Cells, cmp.Or(m.verdicts[v][check.kind], tableCell{"not checked", doubtful}))
 		}
 		t.Rows = append(t.Rows, row)
 	}
@@ -108,11 +108,11 @@ func (m *model) correct() *Section {
 
 // parameters shows the long reader and the sweeps of the main run, or is nil. The section on the store has the sweep
 // of the transaction length, and the first screen has the other two that are left out here.
-func (m *model) parameters() *Section {
+func (m *model) parameters() *section {
 	if len(m.runs) == 0 {
 		return nil
 	}
-	var plots []Block
+	var plots []block
 	for _, f := range m.figuresOf(m.runs[0], "reader", "sweep") {
 		if !slices.Contains([]string{"sweep-ops", "sweep-work-mean", "reader-heap"}, f.Chart.Name) {
 			plots = append(plots, f)

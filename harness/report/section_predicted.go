@@ -12,8 +12,8 @@ import (
 )
 
 // predicted shows the newest prediction. It has no part in the recommendation.
-func (m *model) predicted() *Section {
-	s := &Section{ID: "predicted", Title: "Predictions"}
+func (m *model) predicted() *section {
+	s := &section{ID: "predicted", Title: "Predictions"}
 	f := m.newest(evidence.KindPrediction)
 	if f == nil {
 		s.note("Not predicted: run " + code("xbench predict"+m.with()) + ".")
@@ -21,7 +21,7 @@ func (m *model) predicted() *Section {
 		m.curves(s, f)
 	}
 	if v := m.newest(evidence.KindValidation); v != nil {
-		s.add(Heading{"validation", "Errors of the simulation"}, validationTable(v))
+		s.add(heading{"validation", "Errors of the simulation"}, validationTable(v))
 	} else if f != nil {
 		s.note("No validation is saved: " + code("xbench predict -validate") + " prints the errors of the simulation.")
 	}
@@ -38,7 +38,7 @@ func (m *model) predictedAnswer() []string {
 	return nil
 }
 
-func (m *model) curves(s *Section, f *evidence.File) {
+func (m *model) curves(s *section, f *evidence.File) {
 	p := f.Prediction
 	s.say("**These figures are predictions, not measurements**, and the recommendation does not use them. " + literal(p.Describe()))
 	for _, v := range p.Variants() {
@@ -52,17 +52,17 @@ func (m *model) curves(s *Section, f *evidence.File) {
 	m.predictions = plot.Predicted(f, m.variantNames())
 	for i, curves := range p.Workloads() {
 		m.drawn++
-		s.add(Heading{fmt.Sprint("predicted-", i+1), curves[0].Workload})
+		s.add(heading{fmt.Sprint("predicted-", i+1), curves[0].Workload})
 		machines := scaling.Machines(p, curves[0].Workload)
 		s.say(literal(scaling.Answer(scaling.Lead(f, curves[0].Workload)) + " " + scaling.Scope))
 		if x, ok := p.Crossover(curves); ok && curves[0].Work == 0 {
-			s.say(Text(x.Sentence(format.Code)))
+			s.say(richText(x.Sentence(format.Code)))
 		}
 		for _, sentence := range p.Gaps(curves[0].Workload) {
 			s.note(literal(sentence)) // the Markdown form has no captions
 		}
 		// The section has said what the caption says.
-		s.add(&Figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: m.predictions[i], Command: again(f), machine: p.Describe()}, limitTable(p, curves))
+		s.add(&figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: m.predictions[i], Command: again(f), machine: p.Describe()}, limitTable(p, curves))
 		for _, other := range machines[1:] {
 			s.note(literal(strings.Join(slices.Insert(other.Gaps(curves[0].Workload), 0, other.Describe()), " ")))
 			s.add(limitTable(other.Prediction, other.Curves))
@@ -70,13 +70,13 @@ func (m *model) curves(s *Section, f *evidence.File) {
 	}
 }
 
-func limitTable(p *evidence.Prediction, curves []evidence.Curve) *Table {
+func limitTable(p *evidence.Prediction, curves []evidence.Curve) *dataTable {
 	return limitsTable(curves).captioned(
 		"Predicted on " + literal(p.Machine.Name) + " at the end of each curve: " +
 			"the cache line for which cores wait longest, and the share of their time.")
 }
 
-func validationTable(f *evidence.File) *Table {
+func validationTable(f *evidence.File) *dataTable {
 	t := targetsTable(f.Validation).captioned(
 		"Predictions against measurements that were not used to fit the simulated machine.")
 	t.Command = again(f)

@@ -11,26 +11,26 @@ import (
 
 // An opening is the part of a report that only a run with a ranking has.
 type opening struct {
-	memory, sweep, work *Figure // each may be nil
+	memory, sweep, work *figure // each may be nil
 
-	Table      *Table // the short one, or nil
-	Disclaimer Text   // stands for the notes of a missing table
-	Hollow     bool   // a bar is unreliable
-	Limits     []Text // those that every run has
+	Table      *dataTable // the short one, or nil
+	Disclaimer richText   // stands for the notes of a missing table
+	Hollow     bool       // a bar is unreliable
+	Limits     []richText // those that every run has
 }
 
 // firstPlots returns the main plot and the one that follows it. Either may be nil.
-func (r *Report) firstPlots() (lead, beside *Figure) {
+func (r *Report) firstPlots() (lead, beside *figure) {
 	if r.opening.memory != nil {
-		return r.opening.memory, r.Slide
+		return r.opening.memory, r.slide
 	}
-	return cmp.Or(r.opening.sweep, r.Slide), r.opening.work
+	return cmp.Or(r.opening.sweep, r.slide), r.opening.work
 }
 
 // openWith gives r the tables and the plots of the main run's verdict.
 func (m *model) openWith(v *verdict.Verdict, r *Report) {
 	run, o := m.runs[0], &r.opening
-	first := func(names ...string) *Figure {
+	first := func(names ...string) *figure {
 		for _, name := range names {
 			if plots := m.figuresOf(run, name); len(plots) > 0 {
 				return plots[0]
@@ -38,7 +38,7 @@ func (m *model) openWith(v *verdict.Verdict, r *Report) {
 		}
 		return nil
 	}
-	r.Overview, r.Slide = m.overview(run.Without(r.Excluded)), first("scorecard")
+	r.Overview, r.slide = m.overview(run.Without(r.excluded)), first("scorecard")
 	o.Limits = literals(scorecard.Limits(v))
 	o.memory, o.work = first("reader-heap"), first("sweep-work-mean")
 	if key, _, _ := strings.Cut(run.Facts.Swept, ","); v.Swept {
@@ -50,33 +50,33 @@ func (m *model) openWith(v *verdict.Verdict, r *Report) {
 		})
 		o.Table = variantTable(literal(cmp.Or(strings.TrimSpace(t.Caption+" "+t.Legend), "Nothing was measured.")), t)
 		if text := scorecard.Disclaimer(v); text != "" {
-			o.Table.Notes = []Text{literal(text)}
+			o.Table.Notes = []richText{literal(text)}
 		}
 	} else {
 		o.Disclaimer = literal(scorecard.Disclaimer(v))
 	}
 	if t := scorecard.WholeTable(v); t != nil {
 		r.Scorecard = variantTable("**"+literal(t.Title)+"** "+literal(t.Caption), t)
-		r.Scorecard.Notes = []Text{literal(t.Legend)}
+		r.Scorecard.Notes = []richText{literal(t.Legend)}
 	}
 }
 
-var statusMarks = map[verdict.Status]Mark{
-	verdict.Passed: Good, verdict.Steady: Good, verdict.Undecided: Doubtful, verdict.Vacuous: Doubtful,
-	verdict.Grows: Bad, verdict.Stalls: Bad, verdict.Violated: Bad,
+var statusMarks = map[verdict.Status]mark{
+	verdict.Passed: good, verdict.Steady: good, verdict.Undecided: doubtful, verdict.Vacuous: doubtful,
+	verdict.Grows: bad, verdict.Stalls: bad, verdict.Violated: bad,
 }
 
 // variantTable returns a table with a row for each variant.
-func variantTable(caption Text, of *scorecard.Table) *Table {
-	t := &Table{Caption: caption}
+func variantTable(caption richText, of *scorecard.Table) *dataTable {
+	t := &dataTable{Caption: caption}
 	t.column(of.Columns[0].Head)
 	for _, c := range of.Columns[1:] {
 		t.figures(string(literal(c.Head)))
 	}
 	for _, l := range of.Lines {
-		row := Row{Variant: l.Variant, Group: true, Cells: plain(code(of.Columns[0].Cell(l)))}
+		row := tableRow{Variant: l.Variant, Group: true, Cells: plain(code(of.Columns[0].Cell(l)))}
 		for _, c := range of.Columns[1:] {
-			cell := Cell{Text: literal(c.Cell(l))}
+			cell := tableCell{Text: literal(c.Cell(l))}
 			if c.Status != nil {
 				cell.Mark = statusMarks[c.Status(l)]
 			}
@@ -87,14 +87,14 @@ func variantTable(caption Text, of *scorecard.Table) *Table {
 	return t
 }
 
-func (m *model) endurance() *Section {
+func (m *model) endurance() *section {
 	return m.measuredSection("endurance", "Endurance", "xbench run",
 		"Each variant runs on one manager, with guards, rollbacks and a vacuum. The goroutines never yield, so a preempted transaction holds the horizon until it runs again.",
 		m.figures("endurance"))
 }
 
-func (m *model) store() *Section {
-	about := Text("Whole transactions on an MVCC store, beside a vacuum. Only commits count.")
+func (m *model) store() *section {
+	about := richText("Whole transactions on an MVCC store, beside a vacuum. Only commits count.")
 	if len(m.runs) > 0 && len(m.runs[0].Final) > 0 {
 		about += " The caption of the first plot says which figures are from the final."
 	}
@@ -113,8 +113,8 @@ func (m *model) store() *Section {
 	return s
 }
 
-func (m *model) everyWorkload(overview *Figure) *Section {
-	var plots []Block
+func (m *model) everyWorkload(overview *figure) *section {
+	var plots []block
 	if overview != nil {
 		plots = append(plots, overview)
 	}

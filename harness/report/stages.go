@@ -10,14 +10,14 @@ import (
 )
 
 // shortPasses returns the verdicts of the checks that r passed with the code in designs.
-func shortPasses(r *measured.Run, designs evidence.Designs) map[string]Cell {
+func shortPasses(r *measured.Run, designs evidence.Designs) map[string]tableCell {
 	if r == nil {
 		return nil
 	}
-	passes := map[string]Cell{}
+	passes := map[string]tableCell{}
 	for _, c := range r.Checks {
 		if c.Passed() && !r.Designs.Changed(designs, c.Variant) {
-			passes[c.Variant] = Cell{"no violation in " + whole(c.Operations) + " operations (short check)", Good}
+			passes[c.Variant] = tableCell{"no violation in " + whole(c.Operations) + " operations (short check)", good}
 		}
 	}
 	return passes
@@ -32,10 +32,10 @@ func openViolations(f File, newer []File) []verdict.Violation {
 	return slices.DeleteFunc(verdict.Violations(&measured.Run{Stages: f.Run.Stages}), func(v verdict.Violation) bool {
 		return slices.ContainsFunc(newer, func(n File) bool {
 			if n.Run == nil {
-				return n.Evidence.Check != nil && verdicts(n.Evidence)[v.Variant].Mark == Good
+				return n.Evidence.Check != nil && verdicts(n.Evidence)[v.Variant].Mark == good
 			}
 			changed := n.Run.Xbench != f.Run.Xbench || f.Run.Designs.Changed(n.Run.Designs, v.Variant)
-			return changed && shortPasses(n.Run, n.Run.Designs)[v.Variant].Mark == Good
+			return changed && shortPasses(n.Run, n.Run.Designs)[v.Variant].Mark == good
 		})
 	})
 }
@@ -48,7 +48,7 @@ func openExclusions(f File, newer []File) []string {
 	own := verdict.Variants(f.Run)
 	return verdict.Only(f.Run.Facts.Excluded, func(variant string) bool {
 		passes := func(n File) bool {
-			return verdicts(n.Evidence)[variant].Mark == Good || narrow(n.Evidence) && passedSome(n.Evidence, variant)
+			return verdicts(n.Evidence)[variant].Mark == good || narrow(n.Evidence) && passedSome(n.Evidence, variant)
 		}
 		return slices.Contains(own, variant) && !slices.ContainsFunc(newer, passes)
 	})

@@ -37,7 +37,7 @@ func TestFindingsOfOlderRuns(t *testing.T) {
 	old, newer := scorecardtest.Run(scorecardtest.Three()...), scorecardtest.Run(scorecardtest.Three()...)
 	newer.Started = old.Started.Add(time.Hour)
 	current := func() *Report {
-		r, err := New(Current([]File{{Run: newer}, {Run: old}}), Options{})
+		r, err := New(current([]File{{Run: newer}, {Run: old}}), Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -52,7 +52,7 @@ func TestFindingsOfOlderRuns(t *testing.T) {
 		t.Error("a violation outlasted its fix")
 	}
 	old.Endurance[1].Planned, old.Endurance[1].Stalls = 3600, true
-	if r := current(); !slices.ContainsFunc(r.Caveats, func(c Text) bool { return strings.Contains(string(c), "sharded stalls") }) {
+	if r := current(); !slices.ContainsFunc(r.Caveats, func(c richText) bool { return strings.Contains(string(c), "sharded stalls") }) {
 		t.Errorf("the stall of the longer run is missing: %q", r.Caveats)
 	}
 }
@@ -100,8 +100,8 @@ func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 // A program may edit a report before it writes the page, or build one of its own.
 func TestPageFollowsTheFieldSlide(t *testing.T) {
 	r := of(t, scorecardtest.Run(scorecardtest.Three()...))
-	own := &Report{Scorecard: r.Scorecard, Slide: r.Slide}
-	r.Sections, r.Slide = nil, nil
+	own := &Report{Scorecard: r.Scorecard, slide: r.slide}
+	r.Sections, r.slide = nil, nil
 	for report, want := range map[*Report]bool{own: true, r: false} {
 		var page strings.Builder
 		if err := WriteHTML(&page, report); err != nil || strings.Contains(page.String(), "scorecard.svg") != want {

@@ -35,7 +35,7 @@ func (s *Stored) Beside(file string) []File {
 				files = append(files, f)
 			}
 		}
-		s.evidence[dir] = Current(files)
+		s.evidence[dir] = current(files)
 	}
 	return slices.Clone(s.evidence[dir])
 }
@@ -52,13 +52,13 @@ func (s *Stored) Judged(r *measured.Run, file string) *measured.Run {
 // default folders that has a run.
 func (s *Stored) Files(paths []string, defaults ...string) (files []File, err error) {
 	if len(paths) == 0 {
-		return Find(defaults...)
+		return find(defaults...)
 	}
 	seen := map[string]bool{}
 	for _, path := range paths {
 		var found []File
-		if IsFolder(path) {
-			found, err = Folder(path)
+		if isFolder(path) {
+			found, err = folder(path)
 		} else {
 			var f File
 			f, err = Load(path)

@@ -11,14 +11,14 @@ import (
 // A measure is one named value of a benchmark case.
 type measure struct {
 	name string
-	cell Cell
+	cell tableCell
 }
 
 // measures returns a table with a row for each workload and measure and a column for
 // each variant that has such a measure, or nothing without data. Each workload comes from the first run that
 // has data for it, with the most threads and in the mode closest to the headline.
-func (m *model) measures(fold string, caption Text, of func(*measured.Run, *measured.Row) []measure) []Block {
-	t := &Table{Fold: fold, Caption: caption}
+func (m *model) measures(fold string, caption richText, of func(*measured.Run, *measured.Row) []measure) []block {
+	t := &dataTable{Fold: fold, Caption: caption}
 	t.column("Workload", "Conditions", "Measure")
 	t.variant(slices.DeleteFunc(m.variantNames(), func(variant string) bool {
 		return !slices.ContainsFunc(m.runs, func(r *measured.Run) bool {
@@ -51,10 +51,10 @@ func (m *model) measures(fold string, caption Text, of func(*measured.Run, *meas
 	if len(t.Rows) == 0 {
 		return nil
 	}
-	return []Block{t}
+	return []block{t}
 }
 
-func conditions(row *measured.Row) Text {
+func conditions(row *measured.Row) richText {
 	return literal(format.Plural(row.Threads, "thread") + ", " + row.Mode())
 }
 
@@ -63,7 +63,7 @@ func metrics(pairs ...string) func(*measured.Run, *measured.Row) []measure {
 	return func(_ *measured.Run, row *measured.Row) (list []measure) {
 		for pair := range slices.Chunk(pairs, 2) {
 			if x, ok := row.Metric(pair[0]); ok {
-				list = append(list, measure{pair[1], Cell{Text: counted(x)}})
+				list = append(list, measure{pair[1], tableCell{Text: counted(x)}})
 			}
 		}
 		return list
@@ -72,7 +72,7 @@ func metrics(pairs ...string) func(*measured.Run, *measured.Row) []measure {
 
 const percentilesLegend = "p50 / p99 / p99.9. A dash means too few samples; ? marks an unreliable measurement."
 
-func percentiles(l measured.Latency, unreliable bool) Cell {
+func percentiles(l measured.Latency, unreliable bool) tableCell {
 	at := func(q float64) string {
 		if ns, ok := l.At(q); ok {
 			return nanoseconds(ns)
@@ -82,9 +82,9 @@ func percentiles(l measured.Latency, unreliable bool) Cell {
 	return flagged(at(0.5)+" / "+at(0.99)+" / "+at(0.999), unreliable)
 }
 
-func flagged(text string, unreliable bool) Cell {
+func flagged(text string, unreliable bool) tableCell {
 	if unreliable {
-		return Cell{Text(text + " ?"), Doubtful}
+		return tableCell{richText(text + " ?"), doubtful}
 	}
-	return Cell{Text: Text(text)}
+	return tableCell{Text: richText(text)}
 }

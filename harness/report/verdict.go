@@ -23,24 +23,24 @@ var checks = []verdictKind{
 	{evidence.KindIsolation, "Isolation anomalies", "xbench check -isolation -save results"},
 }
 
-// verdicts returns what a file shows about each of its subjects: Good, Bad, or
+// verdicts returns what a file shows about each of its subjects: good, bad, or
 // Doubtful if the check was vacuous or interrupted.
-func verdicts(f *evidence.File) map[string]Cell {
+func verdicts(f *evidence.File) map[string]tableCell {
 	if f == nil {
 		return nil
 	}
-	of := map[string]Cell{}
+	of := map[string]tableCell{}
 	set := func(subject, violation string, vacuous bool, extent string) {
 		switch {
-		case of[subject].Mark == Bad:
+		case of[subject].Mark == bad:
 		case violation != "":
-			of[subject] = Cell{literal("violation: " + violation), Bad}
+			of[subject] = tableCell{literal("violation: " + violation), bad}
 		case vacuous:
-			of[subject] = Cell{"inconclusive: too little was exercised", Doubtful}
+			of[subject] = tableCell{"inconclusive: too little was exercised", doubtful}
 		case f.Partial || narrow(f):
-			of[subject] = Cell{Text("incomplete: no violation in " + extent), Doubtful}
+			of[subject] = tableCell{richText("incomplete: no violation in " + extent), doubtful}
 		default:
-			of[subject] = Cell{Text("no violation in " + extent), Good}
+			of[subject] = tableCell{richText("no violation in " + extent), good}
 		}
 	}
 	switch f.Kind {
@@ -69,8 +69,8 @@ func verdicts(f *evidence.File) map[string]Cell {
 				extent += "; data races in " + format.Code(packages) + " were not checked"
 			}
 			set(x.Subject, searchViolation(x), t.searched == 0, extent)
-			if t.undecided > 0 && of[x.Subject].Mark != Bad {
-				of[x.Subject] = Cell{Text("inconclusive: no verdict on " + format.Plural(t.undecided, "program")), Doubtful}
+			if t.undecided > 0 && of[x.Subject].Mark != bad {
+				of[x.Subject] = tableCell{richText("inconclusive: no verdict on " + format.Plural(t.undecided, "program")), doubtful}
 			}
 		}
 	case evidence.KindCheck:
@@ -128,7 +128,7 @@ func passedSome(f *evidence.File, subject string) bool {
 // checked as broadly. A file with a violation is for [unresolved] to keep.
 func adds(f File, newer []File) (added bool) {
 	for subject, c := range verdicts(f.Evidence) {
-		if c.Mark == Bad {
+		if c.Mark == bad {
 			return false
 		}
 		added = added || !slices.ContainsFunc(newer, func(n File) bool {
@@ -172,8 +172,8 @@ func unresolved(f File, newer []File) bool {
 		})
 	}
 	for subject, c := range verdicts(f.Evidence) {
-		passes := func(n File) bool { return f.sameKind(n) && verdicts(n.Evidence)[subject].Mark == Good }
-		if c.Mark == Bad && !slices.ContainsFunc(newer, passes) {
+		passes := func(n File) bool { return f.sameKind(n) && verdicts(n.Evidence)[subject].Mark == good }
+		if c.Mark == bad && !slices.ContainsFunc(newer, passes) {
 			return true
 		}
 	}
@@ -198,28 +198,28 @@ func openFailures(f File, newer []File) []evidence.Failure {
 
 // collectVerdicts merges the files, newest first, by subject and kind. A violation in
 // any of them stands. A pass counts only for the code in designs.
-func collectVerdicts(files []File, designs evidence.Designs) map[string]map[string]Cell {
-	all := map[string]map[string]Cell{}
+func collectVerdicts(files []File, designs evidence.Designs) map[string]map[string]tableCell {
+	all := map[string]map[string]tableCell{}
 	provisional := map[string]bool{} // subjects whose model checking is so far from a narrow file
-	put := func(subject, kind string, c Cell) {
+	put := func(subject, kind string, c tableCell) {
 		if all[subject] == nil {
-			all[subject] = map[string]Cell{}
+			all[subject] = map[string]tableCell{}
 		}
-		if _, ok := all[subject][kind]; !ok || c.Mark == Bad {
+		if _, ok := all[subject][kind]; !ok || c.Mark == bad {
 			all[subject][kind] = c
 		}
 	}
 	for i, f := range files {
 		for subject, c := range verdicts(f.Evidence) {
-			if c.Mark != Bad && f.Evidence.Designs.Changed(designs, subject) {
-				c = Cell{"not checked: the code has changed since the saved check", Doubtful}
+			if c.Mark != bad && f.Evidence.Designs.Changed(designs, subject) {
+				c = tableCell{"not checked: the code has changed since the saved check", doubtful}
 			}
 			if f.kind() == evidence.KindExplore {
 				switch newer, known := all[subject][f.kind()]; {
 				case !known:
 					provisional[subject] = narrow(f.Evidence) && !f.Evidence.Designs.Changed(designs, subject) &&
 						passedSome(f.Evidence, subject)
-				case provisional[subject] && newer.Mark != Bad && c.Mark == Good:
+				case provisional[subject] && newer.Mark != bad && c.Mark == good:
 					all[subject][f.kind()], provisional[subject] = c, false
 				}
 			}
@@ -227,28 +227,28 @@ func collectVerdicts(files []File, designs evidence.Designs) map[string]map[stri
 		}
 		for _, x := range predictedFailures(f, files[:i]) {
 			if !f.Evidence.Designs.Changed(designs, x.Variant) {
-				put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench predict: " + x.Error), Bad})
+				put(x.Variant, evidence.KindCheck, tableCell{literal("violation in xbench predict: " + x.Error), bad})
 			}
 		}
 		for _, x := range openFailures(f, files[:i]) {
 			first, _, _ := strings.Cut(x.Error, "\n")
-			put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench run: " + first), Bad})
+			put(x.Variant, evidence.KindCheck, tableCell{literal("violation in xbench run: " + first), bad})
 		}
 		for _, x := range openViolations(f, files[:i]) {
-			put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench run: " + x.Text), Bad})
+			put(x.Variant, evidence.KindCheck, tableCell{literal("violation in xbench run: " + x.Text), bad})
 		}
 	}
 	for i, f := range files {
 		for _, variant := range openExclusions(f, files[:i]) {
 			known := slices.Collect(maps.Values(all[variant]))
-			if !slices.ContainsFunc(known, func(c Cell) bool { return c.Mark == Bad }) {
-				put(variant, evidence.KindCheck, Cell{"violation in a check that was saved beside the run", Bad})
+			if !slices.ContainsFunc(known, func(c tableCell) bool { return c.Mark == bad }) {
+				put(variant, evidence.KindCheck, tableCell{"violation in a check that was saved beside the run", bad})
 			}
 		}
 	}
 	for _, f := range files { // last, so that a full check takes precedence
 		for subject, c := range shortPasses(f.Run, designs) {
-			if all[subject][evidence.KindCheck].Mark == Doubtful {
+			if all[subject][evidence.KindCheck].Mark == doubtful {
 				delete(all[subject], evidence.KindCheck)
 			}
 			put(subject, evidence.KindCheck, c)
@@ -268,7 +268,7 @@ func (m *model) subjects() []string {
 	return names
 }
 
-func (m *model) hasVerdict(variant string, marks ...Mark) bool {
+func (m *model) hasVerdict(variant string, marks ...mark) bool {
 	for _, c := range m.verdicts[variant] {
 		if slices.Contains(marks, c.Mark) {
 			return true
@@ -278,9 +278,9 @@ func (m *model) hasVerdict(variant string, marks ...Mark) bool {
 }
 
 func (m *model) failed() []string {
-	return slices.DeleteFunc(m.subjects(), func(v string) bool { return !m.hasVerdict(v, Bad) })
+	return slices.DeleteFunc(m.subjects(), func(v string) bool { return !m.hasVerdict(v, bad) })
 }
 
 func (m *model) unchecked() []string {
-	return slices.DeleteFunc(m.variantNames(), func(v string) bool { return m.hasVerdict(v, Good, Bad) })
+	return slices.DeleteFunc(m.variantNames(), func(v string) bool { return m.hasVerdict(v, good, bad) })
 }

@@ -57,7 +57,7 @@ func TestOlderChecksCountForOtherVariants(t *testing.T) {
 		f.Explore.ProgramsChosen = chosen
 		return File{Evidence: f}
 	}
-	files := Current([]File{explored("epoch", true), explored("sharded", true), explored("epoch", false), explored("rwmutex", false), explored("rwmutex", false)})
+	files := current([]File{explored("epoch", true), explored("sharded", true), explored("epoch", false), explored("rwmutex", false), explored("rwmutex", false)})
 	if len(files) != 4 {
 		t.Errorf("%d files are current, want all but the last", len(files))
 	}
@@ -72,7 +72,7 @@ func TestFolderOfMachines(t *testing.T) {
 	if _, err := result.Create(dir, *run); err != nil { // it makes a folder for the machine
 		t.Fatal(err)
 	}
-	if files, err := Folder(dir); err != nil || len(files) != 1 || filepath.Dir(files[0].Path) == dir {
+	if files, err := folder(dir); err != nil || len(files) != 1 || filepath.Dir(files[0].Path) == dir {
 		t.Errorf("%d files: %v", len(files), err)
 	}
 }

@@ -17,11 +17,11 @@ func digits(x float64) string {
 }
 
 // counted writes a count, or a mean of counts: a whole number has no decimals.
-func counted(x float64) Text {
+func counted(x float64) richText {
 	if x == math.Trunc(x) {
-		return Text(thousands(x))
+		return richText(thousands(x))
 	}
-	return Text(digits(x))
+	return richText(digits(x))
 }
 
 // thousands writes a whole number, in groups of three if it has more than four digits.
@@ -47,6 +47,6 @@ func nanoseconds(ns float64) string {
 // and joins words: "a, b and c".
 func and(words []string) string { return format.List(words, "and") }
 
-func code(s string) Text { return Text(format.Code(s)) }
+func code(s string) richText { return richText(format.Code(s)) }
 
 func moment(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05") + " UTC" }

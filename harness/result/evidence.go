@@ -74,14 +74,14 @@ func decodeAny(path string, raw []byte) (*measured.Run, *evidence.File, error) {
 	case !slices.Contains(evidence.Kinds, h.Kind):
 		return nil, nil, fmt.Errorf("read results: %s has the kind %q, which this xbench does not know: use the xbench that wrote it", path, h.Kind)
 	case h.Schema != evidence.Schema:
-		return nil, nil, WrongSchema(path, h.Schema, evidence.Schema)
+		return nil, nil, wrongSchema(path, h.Schema, evidence.Schema)
 	}
 	f := new(evidence.File)
 	if err := json.Unmarshal(raw, f, textfile.JSON); err != nil {
-		return nil, nil, Damaged(path, err)
+		return nil, nil, damaged(path, err)
 	}
 	if err := f.Validate(); err != nil {
-		return nil, nil, Damaged(path, err)
+		return nil, nil, damaged(path, err)
 	}
 	migrateEvidence(f)
 	return nil, f, nil
@@ -90,7 +90,7 @@ func decodeAny(path string, raw []byte) (*measured.Run, *evidence.File, error) {
 // Prepare creates the machine's folder under dir and verifies that it is writable, so that a command
 // can fail before it does its work.
 func Prepare(dir string, env evidence.Env) error {
-	folder, err := Folder(dir, env)
+	folder, err := folder(dir, env)
 	if err != nil {
 		return saveError(err)
 	}
@@ -117,11 +117,11 @@ func SaveEvidence(f *evidence.File, dir string) (path string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("save %s: %w", f.Kind, err)
 	}
-	folder, err := Folder(dir, f.Env)
+	folder, err := folder(dir, f.Env)
 	if err != nil {
 		return "", saveError(err)
 	}
-	for name := NameOf(f.Started, f.Kind); ; name.N++ {
+	for name := NameOf(f.Started, f.Kind); ; name.n++ {
 		path = filepath.Join(folder, name.String()+".json")
 		claim, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666)
 		if errors.Is(err, fs.ErrExist) {

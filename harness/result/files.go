@@ -16,8 +16,8 @@ import (
 	"xidlab/internal/textfile"
 )
 
-// Folder creates a machine's folder under dir, named by its fingerprint, and returns its path.
-func Folder(dir string, env evidence.Env) (string, error) {
+// folder creates a machine's folder under dir, named by its fingerprint, and returns its path.
+func folder(dir string, env evidence.Env) (string, error) {
 	folder := filepath.Join(dir, env.Fingerprint())
 	return folder, os.MkdirAll(folder, 0o777)
 }
@@ -26,10 +26,10 @@ func Folder(dir string, env evidence.Env) (string, error) {
 type Name struct {
 	Started string // such as "20260102T030405Z"
 	Kind    string // the kind of result; "" for a benchmark run
-	N       int    // distinguishes files started in the same second; counts from 1
+	n       int    // distinguishes files started in the same second; counts from 1
 }
 
-// NameOf returns the name for a result with the given start time and kind, with N = 1.
+// NameOf returns the name for a result with the given start time and kind. It is the first of its second.
 func NameOf(started time.Time, kind string) Name {
 	return Name{started.UTC().Format("20060102T150405Z"), kind, 1}
 }
@@ -44,7 +44,7 @@ func ParseName(file string) (n Name, ok bool) {
 	}
 	n = Name{m[1], m[2], 1}
 	if m[3] != "" {
-		n.N, _ = strconv.Atoi(m[3])
+		n.n, _ = strconv.Atoi(m[3])
 	}
 	return n, true
 }
@@ -55,15 +55,15 @@ func (n Name) String() string {
 	if n.Kind != "" {
 		s += "-" + n.Kind
 	}
-	if n.N > 1 {
-		s += "-" + strconv.Itoa(n.N)
+	if n.n > 1 {
+		s += "-" + strconv.Itoa(n.n)
 	}
 	return s
 }
 
-// Compare orders names by start time.
-func (n Name) Compare(m Name) int {
-	return cmp.Or(cmp.Compare(n.Started, m.Started), cmp.Compare(n.N, m.N), cmp.Compare(n.Kind, m.Kind))
+// compare orders names by start time.
+func (n Name) compare(m Name) int {
+	return cmp.Or(cmp.Compare(n.Started, m.Started), cmp.Compare(n.n, m.n), cmp.Compare(n.Kind, m.Kind))
 }
 
 // A Stored is a JSON result file on disk, which may be compressed.
@@ -82,7 +82,7 @@ func List(folder string) ([]Stored, error) {
 			files = append(files, Stored{n, filepath.Join(folder, e.Name())})
 		}
 	}
-	slices.SortStableFunc(files, func(a, b Stored) int { return a.Compare(b.Name) })
+	slices.SortStableFunc(files, func(a, b Stored) int { return a.compare(b.Name) })
 	return slices.CompactFunc(files, func(a, b Stored) bool { return a.Name == b.Name }), err
 }
 
@@ -99,20 +99,20 @@ func ReadHeader(path string, raw []byte) (h Header, err error) {
 	foreign := new(json.UnmarshalTypeError)
 	switch {
 	case err != nil && !errors.As(err, &foreign):
-		return h, Damaged(path, err)
+		return h, damaged(path, err)
 	case err != nil || h.Schema == 0:
 		return h, fmt.Errorf("read results: %s has no schema version: it is not a result of xbench", path)
 	}
 	return h, nil
 }
 
-// WrongSchema returns the error for a file with an unsupported schema version.
-func WrongSchema(path string, has, want int) error {
+// wrongSchema returns the error for a file with an unsupported schema version.
+func wrongSchema(path string, has, want int) error {
 	return fmt.Errorf("read results: %s has schema %d, this xbench reads schema %d: use the xbench that wrote it, or measure again", path, has, want)
 }
 
-// Damaged returns the error for a corrupt result file.
-func Damaged(path string, err error) error {
+// damaged returns the error for a corrupt result file.
+func damaged(path string, err error) error {
 	at := ""
 	if syntax := new(json.SyntaxError); errors.As(err, &syntax) {
 		at = fmt.Sprintf(" at byte %d", syntax.Offset)

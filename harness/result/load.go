@@ -47,7 +47,7 @@ func ReadFile(path string) ([]byte, error) {
 	case errors.Is(err, limit.ErrExceeded):
 		return nil, fmt.Errorf("read results: %s: %w", path, err)
 	case err != nil:
-		return nil, Damaged(path, err)
+		return nil, damaged(path, err)
 	}
 	return text, nil
 }
@@ -97,13 +97,13 @@ func Decode(path string, raw []byte) (*measured.Run, error) {
 	case h.Kind != "":
 		return nil, fmt.Errorf("read results: %s has the kind %q and is not a benchmark run: xbench report reads it", path, h.Kind)
 	case h.Schema != measured.Schema:
-		return nil, WrongSchema(path, h.Schema, measured.Schema)
+		return nil, wrongSchema(path, h.Schema, measured.Schema)
 	case invalid != nil:
-		return nil, Damaged(path, invalid)
+		return nil, damaged(path, invalid)
 	}
 	run := &file.Run
 	if err := run.Validate(); err != nil {
-		return nil, Damaged(path, err)
+		return nil, damaged(path, err)
 	}
 	migrate(run)
 	return run, nil
@@ -116,7 +116,7 @@ func Newest(dir string) (string, error) {
 	for _, m := range machines {
 		files, _ := List(filepath.Join(dir, m.Name()))
 		for _, f := range files {
-			if f.Kind == "" && (newest.Path == "" || f.Compare(newest.Name) > 0) {
+			if f.Kind == "" && (newest.Path == "" || f.compare(newest.Name) > 0) {
 				newest = f
 			}
 		}

@@ -32,11 +32,11 @@ type Recorder struct {
 // keeps any rows that run already has.
 func Create(dir string, run measured.Run) (*Recorder, error) {
 	run.Facts.CountsLag = true
-	folder, err := Folder(dir, run.Env)
+	folder, err := folder(dir, run.Env)
 	if err != nil {
 		return nil, fmt.Errorf("results folder: %w; choose another one with -o", err)
 	}
-	for name := NameOf(run.Started, ""); ; name.N++ {
+	for name := NameOf(run.Started, ""); ; name.n++ {
 		base := filepath.Join(folder, name.String())
 		// Claim the name: two runs may start within a second. The JSON file,
 		// the one that counts, only ever appears as a whole.

@@ -68,7 +68,7 @@ func newFigure(r *measured.Run, of, over string, a, b rank.Entry, cases ...rank.
 	if f.N == 0 {
 		return nil
 	}
-	f.Base, f.Unreliable = stats.Summarize(b.Rates).Median, a.Unreliable || b.Unreliable
+	f.base, f.Unreliable = stats.Summarize(b.Rates).Median, a.Unreliable || b.Unreliable
 	return f
 }
 

@@ -20,7 +20,7 @@ func (d *decider) readRates(settings []Setting) {
 	if level == nil {
 		return
 	}
-	median := d.over(level, level, settings...).Base
+	median := d.over(level, level, settings...).base
 	isDefault := level.Variant == d.defaultBaseline || usersWithXids(level)
 	rate := func(l *Line) float64 {
 		f := d.speedup(l, level, settings...)

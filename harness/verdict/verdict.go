@@ -98,7 +98,7 @@ type Figure struct {
 	stats.Summary
 	Scope
 	Of, Over    string
-	Base        float64 // the median throughput of Over
+	base        float64 // the median throughput of Over
 	Transaction float64 // of a Line.Speedup in the store: the CPU time of a commit in ns, unless it waits for a log
 	Unreliable  bool    // external load has touched most samples of most cases
 }

@@ -23,7 +23,7 @@ func (c *Config) evidence(loads []levels.Workload, reports []*findings, took tim
 		for i := range r.Tallies {
 			t := &r.Tallies[i]
 			l := evidence.Level{
-				Name: Judged(t.Level).String(), Expected: Expected(t.Level), Supported: !t.Unsupported, Blind: slices.Contains(blind, t.Level),
+				Name: judged(t.Level).String(), Expected: expected(t.Level), Supported: !t.Unsupported, Blind: slices.Contains(blind, t.Level),
 				Runs: t.Runs, Committed: t.Committed, Conflicts: t.Conflicts, Refused: t.Refused, Operations: t.Ops, Skipped: t.Skipped,
 			}
 			for _, a := range t.Shown {
@@ -43,7 +43,7 @@ func (c *Config) evidence(loads []levels.Workload, reports []*findings, took tim
 			if v.Err != nil {
 				what = v.Err.Error()
 			}
-			s.Violation = fmt.Sprintf("%v, workload %s, seed %d: %s", Judged(v.Level), v.Workload, v.Seed, what)
+			s.Violation = fmt.Sprintf("%v, workload %s, seed %d: %s", judged(v.Level), v.Workload, v.Seed, what)
 		}
 		e.Subjects = append(e.Subjects, s)
 	}

@@ -97,7 +97,7 @@ func judgeTransactions(out io.Writer, name string, h *isolation.History, by *iso
 	} else {
 		j = v.JudgeAsked()
 	}
-	lines := Strongest(v)
+	lines := strongest(v)
 	verdict := map[isolation.Outcome]string{isolation.Kept: "no forbidden anomaly", isolation.Violated: "ANOMALIES", isolation.Undecided: "UNDECIDED"}[j.Outcome]
 	fmt.Fprintf(out, "%s: %d transactions (%d committed), %d operations, checked in %v: %s\n",
 		name, len(h.Txns), v.Committed, v.Ops, time.Since(began).Round(100*time.Microsecond), verdict)

@@ -16,18 +16,18 @@ import (
 	"xidlab/internal/stack"
 )
 
-// Levels lists the store's isolation levels, weakest first.
-var Levels = []mvcc.Level{mvcc.ReadCommitted, mvcc.Snapshot, mvcc.Serializable}
+// allLevels lists the store's isolation levels, weakest first.
+var allLevels = []mvcc.Level{mvcc.ReadCommitted, mvcc.Snapshot, mvcc.Serializable}
 
-// Judged returns the level of package isolation that corresponds to a level of the store.
-func Judged(l mvcc.Level) isolation.Level {
+// judged returns the level of package isolation that corresponds to a level of the store.
+func judged(l mvcc.Level) isolation.Level {
 	return [...]isolation.Level{isolation.ReadCommitted, isolation.SnapshotIsolation, isolation.Serializable}[l]
 }
 
-// Shows returns the phenomenon that a level allows and the stronger levels forbid. A survey of the
+// shows returns the phenomenon that a level allows and the stronger levels forbid. A survey of the
 // level is vacuous (it proves nothing) unless that phenomenon occurs. Shows returns false for the
 // strongest level.
-func Shows(l mvcc.Level) (isolation.Phenomenon, bool) {
+func shows(l mvcc.Level) (isolation.Phenomenon, bool) {
 	switch l {
 	case mvcc.ReadCommitted:
 		return isolation.LostUpdate, true
@@ -60,8 +60,8 @@ const txns = 1000
 // the CPUs.
 const grace = time.Minute
 
-// A Tally holds the results of one isolation level.
-type Tally struct {
+// A tally holds the results of one isolation level.
+type tally struct {
 	Level     mvcc.Level
 	Runs      int
 	Committed int // committed transactions
@@ -78,7 +78,7 @@ type Tally struct {
 }
 
 // show counts an anomaly that a run showed.
-func (t *Tally) show(a isolation.Anomaly) {
+func (t *tally) show(a isolation.Anomaly) {
 	a.Count = 1
 	i, found := slices.BinarySearchFunc(t.Shown, a, func(x, y isolation.Anomaly) int {
 		return cmp.Or(cmp.Compare(x.Phenomenon, y.Phenomenon), cmp.Compare(x.Name(), y.Name()))
@@ -90,10 +90,10 @@ func (t *Tally) show(a isolation.Anomaly) {
 	t.Shown = slices.Insert(t.Shown, i, a)
 }
 
-// A Violation describes a failed run. Either the run showed an anomaly that its isolation level
+// A violation describes a failed run. Either the run showed an anomaly that its isolation level
 // forbids, or the manager or store broke its contract in a way that was detected without checking
 // the history.
-type Violation struct {
+type violation struct {
 	Name     string // the variant's name
 	Level    mvcc.Level
 	Workload string
@@ -110,8 +110,8 @@ type Violation struct {
 // findings are the result of a survey.
 type findings struct {
 	Name      string
-	Tallies   []Tally
-	Violation *Violation // nil if no violation was found
+	Tallies   []tally
+	Violation *violation // nil if no violation was found
 	Left      int        // runs that were skipped because time ran out during the first round
 }
 
@@ -119,7 +119,7 @@ type findings struct {
 func (r *findings) Blind() (blind []mvcc.Level) {
 	for i := range r.Tallies {
 		t := &r.Tallies[i]
-		p, has := Shows(t.Level)
+		p, has := shows(t.Level)
 		if !t.Unsupported && t.Runs == 0 || has && !t.Unsupported && !slices.ContainsFunc(t.Shown, func(a isolation.Anomaly) bool { return a.Phenomenon == p && !a.RealTime }) {
 			blind = append(blind, t.Level)
 		}
@@ -130,7 +130,7 @@ func (r *findings) Blind() (blind []mvcc.Level) {
 // Unsupported reports whether nothing could be run, because every combination of level and
 // workload needs a capability that the manager lacks.
 func (r *findings) Unsupported() bool {
-	return r.Left == 0 && !slices.ContainsFunc(r.Tallies, func(t Tally) bool { return !t.Unsupported })
+	return r.Left == 0 && !slices.ContainsFunc(r.Tallies, func(t tally) bool { return !t.Unsupported })
 }
 
 // survey repeats rounds until the budget is spent or a violation is found. A round runs every combination
@@ -140,7 +140,7 @@ func (r *findings) Unsupported() bool {
 func survey(ctx context.Context, cfg subject) (*findings, error) {
 	r := &findings{Name: cfg.Name}
 	for _, l := range cfg.Levels {
-		r.Tallies = append(r.Tallies, Tally{Level: l})
+		r.Tallies = append(r.Tallies, tally{Level: l})
 	}
 	began := time.Now()
 	perRound := 2 * len(cfg.Levels) * len(cfg.Workloads)
@@ -168,7 +168,7 @@ func survey(ctx context.Context, cfg subject) (*findings, error) {
 					}
 					seed := cfg.Seed + uint64(round)
 					size := sizeOf(seed, len(cfg.Managers))
-					v := &Violation{Name: cfg.Name, Level: cfg.Levels[i], Workload: w.Name, Seed: seed, Small: size != 0, Parallel: parallel}
+					v := &violation{Name: cfg.Name, Level: cfg.Levels[i], Workload: w.Name, Seed: seed, Small: size != 0, Parallel: parallel}
 					if cfg.Progress != nil {
 						cfg.Progress(spent, fmt.Sprintf("%s, %s at %v", cfg.Name, w.Name, v.Level))
 					}
@@ -194,7 +194,7 @@ const patience = 10 * time.Minute
 
 // fails runs one combination without hints, and then perhaps with them. Two seeds in a row give hints to the same
 // mode, so that each mode gets them on both sizes of a variant.
-func (v *Violation) fails(open func() core.Manager, w levels.Workload, t *Tally) bool {
+func (v *violation) fails(open func() core.Manager, w levels.Workload, t *tally) bool {
 	m := open()
 	again := (core.SequencerOf(m) != nil || core.GuardListerOf(m) != nil) && v.Parallel == (v.Seed/2%2 == 1)
 	if v.run(m, w, t); again && v.Err == nil && v.Forbidden == nil {
@@ -205,7 +205,7 @@ func (v *Violation) fails(open func() core.Manager, w levels.Workload, t *Tally)
 }
 
 // run makes one run, judges it, and counts what it showed.
-func (v *Violation) run(m core.Manager, w levels.Workload, t *Tally) {
+func (v *violation) run(m core.Manager, w levels.Workload, t *tally) {
 	defer lifecycle.Close(m)
 	_, retains := m.(core.Retainer) // only a handover needs it, not the level
 	var res *levels.Result

@@ -96,7 +96,7 @@ type bare struct{ core.Manager }
 // TestSurvey: a manager that is right shows at each level what that allows, and
 // nothing else; what it lacks is said.
 func TestSurvey(t *testing.T) {
-	r, err := run(25, Levels, right)
+	r, err := run(25, allLevels, right)
 	if !errors.Is(err, context.Canceled) || r.Violation != nil {
 		t.Fatalf("%v, %+v", err, r.Violation)
 	}
@@ -111,7 +111,7 @@ func TestSurvey(t *testing.T) {
 			t.Errorf("serializable transactions show %s", l.Shown[0].Name())
 		}
 	}
-	r, err = run(25, Levels, func() core.Manager { return bare{rwmutex.New()} })
+	r, err = run(25, allLevels, func() core.Manager { return bare{rwmutex.New()} })
 	if !errors.Is(err, context.Canceled) || r.Violation != nil {
 		t.Fatalf("%v, %+v", err, r.Violation)
 	}
@@ -185,9 +185,9 @@ func TestSurveyAgain(t *testing.T) {
 // TestSurveyBlind: what was given no time has shown nothing.
 func TestSurveyBlind(t *testing.T) {
 	r, err := survey(context.Background(), subject{
-		Name: "subject", Managers: []func() core.Manager{right}, Levels: Levels, Workloads: levels.Workloads, Seed: 1, Budget: 0,
+		Name: "subject", Managers: []func() core.Manager{right}, Levels: allLevels, Workloads: levels.Workloads, Seed: 1, Budget: 0,
 	})
-	if err != nil || len(r.Blind()) != len(Levels) || r.Left != 2*3*len(levels.Workloads) {
+	if err != nil || len(r.Blind()) != len(allLevels) || r.Left != 2*3*len(levels.Workloads) {
 		t.Errorf("%v: %d levels are blind, %d runs are left", err, len(r.Blind()), r.Left)
 	}
 }
@@ -200,7 +200,7 @@ func surveyGoesOn(t *testing.T) {
 	const budget = time.Second
 	runs := 0
 	r, err := survey(context.Background(), subject{
-		Name: "subject", Managers: []func() core.Manager{right}, Levels: Levels, Workloads: levels.Workloads, Seed: 1, Budget: budget,
+		Name: "subject", Managers: []func() core.Manager{right}, Levels: allLevels, Workloads: levels.Workloads, Seed: 1, Budget: budget,
 		Progress: func(done float64, _ string) {
 			if runs++; runs == 1 {
 				time.Sleep(budget)

@@ -58,7 +58,7 @@ type Report struct {
 func Run(ctx context.Context, cfg Config) (_ *Report, unwritten error) {
 	loads, err := format.Choose("workload of -isolation", cfg.Workloads, levels.Workloads,
 		func(w levels.Workload) string { return w.Name })
-	chosen, unknown := format.Choose("level", cfg.Levels, Levels, func(l mvcc.Level) string { return Judged(l).String() })
+	chosen, unknown := format.Choose("level", cfg.Levels, allLevels, func(l mvcc.Level) string { return judged(l).String() })
 	if err := cmp.Or(err, unknown); err != nil {
 		return nil, exit.UsageError(err)
 	}
@@ -82,7 +82,7 @@ func Run(ctx context.Context, cfg Config) (_ *Report, unwritten error) {
 		var found *findings
 		found, err = survey(ctx, s)
 		if reports = append(reports, found); found.Violation != nil {
-			wrong = append(wrong, v.Name+" ("+Judged(found.Violation.Level).String()+")")
+			wrong = append(wrong, v.Name+" ("+judged(found.Violation.Level).String()+")")
 			unwritten = exit.Join(unwritten, cfg.write(found.Violation))
 		}
 		if err != nil {
@@ -100,7 +100,7 @@ func Run(ctx context.Context, cfg Config) (_ *Report, unwritten error) {
 	}
 	for i, level := range chosen {
 		if slices.ContainsFunc(reports, func(r *findings) bool { return i < len(r.Tallies) && r.Tallies[i].Runs > 0 }) {
-			ran = append(ran, Judged(level).String())
+			ran = append(ran, judged(level).String())
 		}
 	}
 	passed := "no forbidden anomaly on " + format.Plural(n, "variant") + " (" + format.List(ran, "and") + ")"
@@ -120,7 +120,7 @@ func blind(reports []*findings) error {
 			continue
 		}
 		for _, l := range r.Blind() {
-			names = append(names, fmt.Sprintf("%s at %v", r.Name, Judged(l)))
+			names = append(names, fmt.Sprintf("%s at %v", r.Name, judged(l)))
 		}
 	}
 	if names == nil {
@@ -131,18 +131,18 @@ func blind(reports []*findings) error {
 
 // write shows a violation, writes its history and picture, and says how to
 // see it again.
-func (c *Config) write(v *Violation) error {
-	fmt.Fprintf(c.Out, "%s at %v, workload %s, seed %d:\n", v.Name, Judged(v.Level), v.Workload, v.Seed)
+func (c *Config) write(v *violation) error {
+	fmt.Fprintf(c.Out, "%s at %v, workload %s, seed %d:\n", v.Name, judged(v.Level), v.Workload, v.Seed)
 	if v.Hints {
 		fmt.Fprintln(c.Out, "  the store used CSN hints in this run, so look at CommitCSN, OldestCSN and "+
 			"GuardCSNs too")
 	}
-	again := c.Self + fmt.Sprintf(" check -isolation %s -level %v -workload %s -seed %d -duration 5s", c.Flags(v.Name), Judged(v.Level), v.Workload, v.Seed)
+	again := c.Self + fmt.Sprintf(" check -isolation %s -level %v -workload %s -seed %d -duration 5s", c.Flags(v.Name), judged(v.Level), v.Workload, v.Seed)
 	if v.Err != nil {
 		fmt.Fprintf(c.Out, "  %s\n  %s runs it again\n\n", strings.ReplaceAll(format.Printable(v.Err.Error()), "\n", "\n  "), again)
 		return nil
 	}
-	name := strings.NewReplacer("/", "-", " ", "-").Replace(fmt.Sprintf("%s-%v-%s-%d", v.Name, Judged(v.Level), v.Workload, v.Seed))
+	name := strings.NewReplacer("/", "-", " ", "-").Replace(fmt.Sprintf("%s-%v-%s-%d", v.Name, judged(v.Level), v.Workload, v.Seed))
 	file, err := writeAnomalies(c.Out, c.Dir, name, v.Verdict, v.Forbidden, true)
 	if err != nil {
 		return err

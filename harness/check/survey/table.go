@@ -20,15 +20,15 @@ func List(out io.Writer) error {
 		fmt.Fprintf(w, "%s\t%s\n", l.Name, l.About)
 	}
 	fmt.Fprintln(w)
-	for _, l := range Levels {
-		fmt.Fprintf(w, "%v\t%s\n", Judged(l), Expected(l))
+	for _, l := range allLevels {
+		fmt.Fprintf(w, "%v\t%s\n", judged(l), expected(l))
 	}
 	return w.Flush()
 }
 
-// Expected describes which anomalies must occur at an isolation level, and which must not.
-func Expected(l mvcc.Level) string {
-	p, has := Shows(l)
+// expected describes which anomalies must occur at an isolation level, and which must not.
+func expected(l mvcc.Level) string {
+	p, has := shows(l)
 	switch {
 	case !has:
 		return "shows no anomaly"
@@ -64,14 +64,14 @@ func table(reports []*findings) string {
 			case len(t.Skipped) > 0:
 				what += " (skipped for lack of a capability: " + strings.Join(t.Skipped, ", ") + ")"
 			}
-			fmt.Fprintf(w, "%s\t%v\t%d\t%s\t%s\t%s\t%s\n", r.Name, Judged(t.Level), t.Runs, format.Compact(t.Committed), format.Compact(t.Conflicts), format.Compact(t.Refused), what)
+			fmt.Fprintf(w, "%s\t%v\t%d\t%s\t%s\t%s\t%s\n", r.Name, judged(t.Level), t.Runs, format.Compact(t.Committed), format.Compact(t.Conflicts), format.Compact(t.Refused), what)
 		}
 		left += r.Left
 	}
 	_ = w.Flush() // a Builder takes all
 	b.WriteString("\nexpected\n")
 	for _, l := range shownLevels {
-		fmt.Fprintf(&b, "  %-20s%s\n", Judged(l), Expected(l))
+		fmt.Fprintf(&b, "  %-20s%s\n", judged(l), expected(l))
 	}
 	b.WriteString("conflicts: transactions aborted by a write conflict or a duplicate key; refused: serialization\nfailures; the manual's page on isolation explains the anomalies\n")
 	if left > 0 {
@@ -80,11 +80,11 @@ func table(reports []*findings) string {
 	return b.String()
 }
 
-// Strongest returns lines of text that say which consistency models a history is proven to
+// strongest returns lines of text that say which consistency models a history is proven to
 // satisfy, and which are undecided. An isolation level has several forms, such as strong-session
 // and strict. For each level, the lines name the strongest form that is satisfied and the weakest
 // that is undecided.
-func Strongest(v *isolation.Verdict) []string {
+func strongest(v *isolation.Verdict) []string {
 	var kept, reasons []string
 	undecided := map[string][]string{} // by reason
 	for _, l := range isolation.Levels {

@@ -17,9 +17,9 @@ import (
 )
 
 // counted runs the jobs of a plan that only counts limit.
-func counted(open opener, programs []explore.Program, executions int) (outcomes []Outcome) {
-	w := Worker{Variants: []variants.Variant{{Name: "mine", New: open}}}
-	plan := Plan{Subjects: []Job{JobOf(w.Variants[0])}, Programs: programs, Executions: executions, Translate: true}
+func counted(open opener, programs []explore.Program, executions int) (outcomes []outcome) {
+	w := worker{Variants: []variants.Variant{{Name: "mine", New: open}}}
+	plan := plan{Subjects: []searchJob{jobOf(w.Variants[0])}, Programs: programs, Executions: executions, Translate: true}
 	for _, j := range plan.Jobs() {
 		j.Limit = 1000 * time.Hour
 		if outcomes = append(outcomes, w.do(&j)); outcomes[len(outcomes)-1].failed() {

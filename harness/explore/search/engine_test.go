@@ -93,7 +93,7 @@ var adapterWords = regexp.MustCompile(`\d{18}|onerow|session\.go|OldestRequired|
 	`GuardCSNs|mark|xid |rowLatch|left out`)
 
 // printed searches a program, and returns what explore prints, its page and its saved file.
-func printed(t *testing.T, open opener, p explore.Program, o Outcome) (text, page, file string) {
+func printed(t *testing.T, open opener, p explore.Program, o outcome) (text, page, file string) {
 	t.Helper()
 	if o.Violation == nil {
 		t.Fatalf("%s finds no violation: %+v", p.Name, o)
@@ -101,8 +101,8 @@ func printed(t *testing.T, open opener, p explore.Program, o Outcome) (text, pag
 	o.Violation.Minimise(t.Context(), open, o.Config)
 	t.Chdir(t.TempDir())
 	var b strings.Builder
-	failures := Failures{Dir: "out", Command: "xbench explore"}
-	failures.Add(&Job{Variant: "mine", Program: p}, &o)
+	failures := failures{Dir: "out", Command: "xbench explore"}
+	failures.Add(&searchJob{Variant: "mine", Program: p}, &o)
 	failures.Print(&b)
 	file = filepath.Join("out", "mine-"+p.Name+".json")
 	text, page = b.String(), testfile.Read(t, strings.TrimSuffix(file, "json")+"html")
@@ -187,7 +187,7 @@ func TestExamplesOfAQueue(t *testing.T) {
 			}
 			r, err := replayFile(t, file, "xbench explore", []variants.Variant{{Name: "mine", New: open}})
 			var replayed strings.Builder
-			if err != nil || Shown(r).WriteText(&replayed) != nil || !strings.HasPrefix(text, replayed.String()) {
+			if err != nil || readable(r).WriteText(&replayed) != nil || !strings.HasPrefix(text, replayed.String()) {
 				t.Errorf("%v; the replay:\n%s\nwant:\n%s", err, replayed.String(), text)
 			}
 		})
@@ -211,12 +211,12 @@ func TestLongProgramIsMinimisedInFewExecutions(t *testing.T) {
 
 func TestTimeIsKeptForMinimising(t *testing.T) {
 	const budget = time.Minute
-	jobs := (&Plan{Subjects: []Job{{Variant: "mine"}}, Programs: explore.Programs[:3]}).Jobs()
-	times := newTimetable(Pool{Processes: 1, Budget: budget}, jobs)
+	jobs := (&plan{Subjects: []searchJob{{Variant: "mine"}}, Programs: explore.Programs[:3]}).Jobs()
+	times := newTimetable(workerPool{Processes: 1, Budget: budget}, jobs)
 	first := &jobs[times.take(time.Second)]
-	times.ended(first, &Outcome{Violation: &explore.Violation{Cut: true}})
+	times.ended(first, &outcome{Violation: &explore.Violation{Cut: true}})
 	second := &jobs[times.take(time.Second)]
-	times.ended(second, &Outcome{Violation: new(explore.Violation)})
+	times.ended(second, &outcome{Violation: new(explore.Violation)})
 	third := &jobs[times.take(time.Second)]
 	if first.Spare < budget/10 || second.Spare < budget/10 || second.Limit > afterFailure || third.Spare > afterFailure {
 		t.Errorf("%+v", jobs)

@@ -12,8 +12,8 @@ import (
 	"xidlab/internal/sched"
 )
 
-// Evidence summarises the searches. command runs xbench explore on these variants.
-func Evidence(jobs []Job, outcomes []*Outcome, command string) *evidence.Explore {
+// summarise summarises the searches. command runs xbench explore on these variants.
+func summarise(jobs []searchJob, outcomes []*outcome, command string) *evidence.Explore {
 	e := &evidence.Explore{}
 	t := gather(jobs, outcomes)
 	for _, p := range t.programs {
@@ -73,7 +73,7 @@ func (c *cell) evidence(command string) evidence.Search {
 
 // interleaving is a violation that a job has found, for people who do not read
 // schedules.
-func interleaving(j *Job, o *Outcome, command string) *evidence.Interleaving {
+func interleaving(j *searchJob, o *outcome, command string) *evidence.Interleaving {
 	v := o.Violation
 	x := &evidence.Interleaving{
 		Subject: j.subject(), Program: j.Program.Name, About: j.Program.About, Text: v.Program.Text,
@@ -95,7 +95,7 @@ func interleaving(j *Job, o *Outcome, command string) *evidence.Interleaving {
 }
 
 // flag is the one that chooses what the job is about.
-func (j *Job) flag() string {
+func (j *searchJob) flag() string {
 	if j.Mutant != "" {
 		return "-mutant " + j.Mutant
 	}
@@ -111,7 +111,7 @@ func calls(ops []explore.ReportOp) (list []evidence.Call) {
 }
 
 // evidence is who killed whom.
-func (r *MutantRun) evidence(deaths map[string]map[string]*Outcome, took time.Duration) *evidence.Mutants {
+func (r *MutantRun) evidence(deaths map[string]map[string]*outcome, took time.Duration) *evidence.Mutants {
 	e := &evidence.Mutants{Full: r.Full, BudgetSeconds: r.Budget.Seconds(), WallSeconds: took.Seconds(), Processes: r.Processes}
 	for _, m := range r.Mutants {
 		to := evidence.Mutant{Name: m.Name, Mistake: m.Mistake}
@@ -130,7 +130,7 @@ func (r *MutantRun) evidence(deaths map[string]map[string]*Outcome, took time.Du
 
 // where returns what has killed, if it has a name, and after how many executions or
 // operations.
-func (o *Outcome) where() (name string, cost int) {
+func (o *outcome) where() (name string, cost int) {
 	switch {
 	case o.Kit != nil:
 		return o.Kit.Check, o.Kit.Ops

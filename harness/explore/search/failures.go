@@ -16,8 +16,8 @@ import (
 	"xidlab/internal/horizon"
 )
 
-// Failures saves the violations of a run, and prints one for each manager.
-type Failures struct {
+// failures saves the violations of a run, and prints one for each manager.
+type failures struct {
 	Dir     string // for the files
 	Command string // runs xbench explore on these variants
 	Test    bool   // Command runs a Go test instead, which keeps only the failure that it prints
@@ -41,7 +41,7 @@ type failure struct {
 }
 
 // Add takes the outcome of a job, whether it has failed or not. Of the parts of one search it keeps the shortest failure.
-func (fs *Failures) Add(j *Job, o *Outcome) {
+func (fs *failures) Add(j *searchJob, o *outcome) {
 	f := failure{search: j.String(), program: j.Program.Name, kind: "failure without a schedule", text: o.Error}
 	if v := o.Violation; v != nil {
 		f.kind, f.report, f.cut, f.file = v.Kind, v.Report, v.Cut, encodeViolation(j, o)
@@ -87,8 +87,8 @@ func (f *failure) rank() []int {
 	}
 }
 
-// Shown returns the form of r that people read. For an engine with commit timestamps, that is in the engine's calls.
-func Shown(r *explore.Report) *explore.Report {
+// readable returns the form of r that people read. For an engine with commit timestamps, that is in the engine's calls.
+func readable(r *explore.Report) *explore.Report {
 	if r.Engine == nil {
 		return r
 	}
@@ -99,7 +99,7 @@ func Shown(r *explore.Report) *explore.Report {
 }
 
 // byKind returns the shortest failure of each kind in order, and the number of failures of each.
-func (fs *Failures) byKind(subject string) (shortest []failure, counts map[string]int) {
+func (fs *failures) byKind(subject string) (shortest []failure, counts map[string]int) {
 	counts = map[string]int{}
 	for _, f := range slices.SortedStableFunc(slices.Values(fs.of[subject]), byRank) {
 		if counts[f.kind]++; counts[f.kind] == 1 {
@@ -110,12 +110,12 @@ func (fs *Failures) byKind(subject string) (shortest []failure, counts map[strin
 }
 
 // Tell sets [evidence.Search.Told].
-func (fs *Failures) Tell(e *evidence.Explore) {
+func (fs *failures) Tell(e *evidence.Explore) {
 	for _, subject := range fs.Subjects {
 		shortest, _ := fs.byKind(subject)
 		for _, f := range shortest {
 			if s := e.Find(f.program, subject); s != nil && f.report != nil {
-				s.Told = Shown(f.report).Failure
+				s.Told = readable(f.report).Failure
 			}
 		}
 	}
@@ -125,7 +125,7 @@ func (fs *Failures) Tell(e *evidence.Explore) {
 const otherKinds = 2
 
 // Print writes the shortest failure of each manager, and counts its others by their kind.
-func (fs *Failures) Print(w io.Writer) {
+func (fs *failures) Print(w io.Writer) {
 	for _, subject := range fs.Subjects {
 		shortest, counts := fs.byKind(subject)
 		first := shortest[0]
@@ -135,7 +135,7 @@ func (fs *Failures) Print(w io.Writer) {
 			if fs.Test {
 				fs.write(&first)
 			}
-			_ = Shown(first.report).WriteText(w) // the command reports a failed write of its output
+			_ = readable(first.report).WriteText(w) // the command reports a failed write of its output
 		}
 		fmt.Fprint(w, first.written)
 		kind := fmt.Sprintf("the kind %q", first.kind)
@@ -150,7 +150,7 @@ func (fs *Failures) Print(w io.Writer) {
 			}
 			example := format.Line(f.text)
 			if f.report != nil {
-				example = cmp.Or(f.report.Replay, format.Line(Shown(f.report).Failure))
+				example = cmp.Or(f.report.Replay, format.Line(readable(f.report).Failure))
 			}
 			fmt.Fprintf(w, "also      %d × %s: %s\n", counts[f.kind], f.kind, example)
 		}

@@ -57,10 +57,10 @@ func (m *grouping) Commit(x core.Xid) (err error) {
 	return err
 }
 
-func explored(program string, open opener) (Job, *Outcome) {
+func explored(program string, open opener) (searchJob, *outcome) {
 	p, _ := FindProgram(program)
-	j := Job{Layer: layerExplore, Variant: "mine", Program: p, Limit: time.Hour}
-	w := Worker{Variants: []variants.Variant{{Name: "mine", New: open}}}
+	j := searchJob{Layer: layerExplore, Variant: "mine", Program: p, Limit: time.Hour}
+	w := worker{Variants: []variants.Variant{{Name: "mine", New: open}}}
 	o := w.do(&j)
 	return j, &o
 }
@@ -78,9 +78,9 @@ func TestQueuesFindAForgottenWaiter(t *testing.T) {
 		t.Errorf("with Broadcast: %+v", o)
 	}
 	j, o := explored("generated-queues", open((*sync.Cond).Signal))
-	failures := Failures{Dir: t.TempDir(), Command: "xbench explore"}
+	failures := failures{Dir: t.TempDir(), Command: "xbench explore"}
 	for i := range 100 {
-		failures.Add(&Job{Variant: "mine", Program: explore.Program{Name: fmt.Sprint(i)}}, &Outcome{Error: "the setup fails"})
+		failures.Add(&searchJob{Variant: "mine", Program: explore.Program{Name: fmt.Sprint(i)}}, &outcome{Error: "the setup fails"})
 		failures.Add(&j, o)
 	}
 	var b strings.Builder
@@ -113,11 +113,11 @@ func TestUnfilledChannelIsAGap(t *testing.T) {
 			})
 			return m
 		}
-		j := Job{Layer: layerExplore, Variant: "mine", Program: explore.Program{Name: "generated-queues"}}
+		j := searchJob{Layer: layerExplore, Variant: "mine", Program: explore.Program{Name: "generated-queues"}}
 		o := searchEach(t.Context(), open, j.Program, sched.Config{Strategy: sched.PCT, Bound: 2, MaxExecutions: 10})
 		o.Sizes = sched.Sizes()
-		jobs, outcomes := []Job{j}, []*Outcome{&o}
-		gaps := strings.Join(Gaps(Evidence(jobs, outcomes, ""), jobs, outcomes), "; ")
+		jobs, outcomes := []searchJob{j}, []*outcome{&o}
+		gaps := strings.Join(gaps(summarise(jobs, outcomes, ""), jobs, outcomes), "; ")
 		if o.ended() || strings.Contains(gaps, "no search filled channel commits (a.go:1)") != gap {
 			t.Errorf("capacity %d: %s; %+v", size, gaps, o)
 		}
@@ -125,9 +125,9 @@ func TestUnfilledChannelIsAGap(t *testing.T) {
 }
 
 func TestSavedFailureIsThePrintedOne(t *testing.T) {
-	failures := Failures{Dir: t.TempDir(), Command: "xbench explore"}
-	var jobs []Job
-	var outcomes []*Outcome
+	failures := failures{Dir: t.TempDir(), Command: "xbench explore"}
+	var jobs []searchJob
+	var outcomes []*outcome
 	for _, program := range []string{"generated-sequences", "only-guard", "generated-pairs"} {
 		j, o := explored(program, enginetest.Xids{Bug: enginetest.OldestActive}.New)
 		failures.Add(&j, o)
@@ -135,7 +135,7 @@ func TestSavedFailureIsThePrintedOne(t *testing.T) {
 	}
 	var printed strings.Builder
 	failures.Print(&printed)
-	e := Evidence(jobs, outcomes, "xbench explore")
+	e := summarise(jobs, outcomes, "xbench explore")
 	failures.Tell(e)
 	told := slices.DeleteFunc(slices.Clone(e.Searches), func(s evidence.Search) bool { return s.Told == "" })
 	if len(told) != 1 || !strings.HasPrefix(printed.String(), "FAIL: "+told[0].Told+"\n") ||

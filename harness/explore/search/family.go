@@ -46,7 +46,7 @@ func FindProgram(nameOrText string) (explore.Program, error) {
 	return explore.Find(nameOrText)
 }
 
-func (j *Job) isFamily() bool { return progen.Find(j.Program.Name) != nil }
+func (j *searchJob) isFamily() bool { return progen.Find(j.Program.Name) != nil }
 
 const familySamples = 200 // executions of each program under a random strategy
 
@@ -57,7 +57,7 @@ var onePreemption = sched.Config{Strategy: sched.DFS, Bound: 1, Seed: 1}
 
 // searchFamily first searches all programs with onePreemption if the job asks for a complete
 // search, so that there is a bound to report when time runs out.
-func searchFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
+func searchFamily(ctx context.Context, open opener, j *searchJob) (o outcome) {
 	if progen.Find(j.Program.Name).Sampled && j.Config.Strategy == sched.DPOR {
 		return sampleFamily(ctx, open, j)
 	}
@@ -84,7 +84,7 @@ func searchFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 
 // sampleFamily runs random schedules of each program. It takes more in each round, so that even
 // a short search reaches all programs.
-func sampleFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
+func sampleFamily(ctx context.Context, open opener, j *searchJob) (o outcome) {
 	var sum sched.Stats
 	most := cmp.Or(j.Config.MaxExecutions, crowdExecutions)
 	for samples := min(familySamples/8, most); samples <= min(familySamples, most); samples *= 2 {
@@ -109,21 +109,21 @@ func sampleFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 }
 
 // ended reports whether more time would not change o.
-func (o *Outcome) ended() bool {
+func (o *outcome) ended() bool {
 	return o.failed() || o.NoVerdict != "" || len(o.Lacks) > 0
 }
 
 // searchEach searches the programs that p stands for, up to the first violation. It leaves out
 // those that need more open transactions than the manager has room for, and counts them as cut.
 // So it does with sampled programs and those over sessions that exceed the limits of goroutines or steps.
-func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.Config) Outcome {
+func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.Config) outcome {
 	defer sched.Control()() // saves the package-level variables once
 	supported, err := explore.Operations(open)
 	if err != nil {
 		return outcomeOf(err)
 	}
 	has := func(operation string) bool { return slices.Contains(supported, operation) }
-	o := Outcome{Config: cfg, Stats: sched.Stats{Exhausted: true, Complete: true}}
+	o := outcome{Config: cfg, Stats: sched.Stats{Exhausted: true, Complete: true}}
 	var lacks []string
 	family := progen.Find(p.Name)
 	optional := family.Sampled || progen.OnlySessions(has)

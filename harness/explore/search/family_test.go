@@ -22,7 +22,7 @@ func (l limited) MaxOpen() int { return l.most }
 func TestFamilyWithSkippedProgramsIsIncomplete(t *testing.T) {
 	for most, whole := range map[int]bool{2: false, 100: true} {
 		open := func() core.Manager { return limited{rwmutex.New(), most} }
-		o := searchFamily(t.Context(), open, &Job{Program: explore.Program{Name: "generated-pairs"}})
+		o := searchFamily(t.Context(), open, &searchJob{Program: explore.Program{Name: "generated-pairs"}})
 		if o.ended() || o.Stats.Complete != whole || o.Stats.Exhausted != whole {
 			t.Errorf("room for %d: %+v", most, o)
 		}

@@ -16,8 +16,8 @@ import (
 // mostSizes is how many channels and batches of one manager a verdict names.
 const mostSizes = 4
 
-// Gaps says what the jobs have not covered. e is their [Evidence].
-func Gaps(e *evidence.Explore, jobs []Job, outcomes []*Outcome) (gaps []string) {
+// gaps says what the jobs have not covered. e is their [summarise].
+func gaps(e *evidence.Explore, jobs []searchJob, outcomes []*outcome) (gaps []string) {
 	var late, unstarted int
 	hung := map[string]bool{}
 	sizes, leftOut, failed := map[string]map[string]bool{}, map[string]string{}, map[string]bool{}
@@ -78,7 +78,7 @@ func Gaps(e *evidence.Explore, jobs []Job, outcomes []*Outcome) (gaps []string) 
 }
 
 // skippedChecks names the checks that did not run at all, or not on some managers.
-func skippedChecks(jobs []Job, outcomes []*Outcome) (gaps []string) {
+func skippedChecks(jobs []searchJob, outcomes []*outcome) (gaps []string) {
 	lagging, sessionsOnly, progress := map[string]bool{}, map[string]bool{}, false
 	for i, j := range jobs {
 		if o := outcomes[i]; o != nil && o.SkipsCatchUp {

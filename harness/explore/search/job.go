@@ -20,9 +20,9 @@ import (
 	"xidlab/variants"
 )
 
-// A Job is one search, for a process of its own: the explorer has a process to
+// A searchJob is one search, for a process of its own: the explorer has a process to
 // itself, and a manager that is wrong may hang it, or end it.
-type Job struct {
+type searchJob struct {
 	Layer   string // of the tests: one of the constants below
 	Variant string // or
 	Mutant  string
@@ -43,8 +43,8 @@ const (
 	layerStress   = "stress"
 )
 
-// An Outcome is what a job has found.
-type Outcome struct {
+// An outcome is what a job has found.
+type outcome struct {
 	Config    sched.Config // of the search that Stats is about
 	Stats     sched.Stats
 	Took      time.Duration
@@ -65,10 +65,10 @@ type Outcome struct {
 }
 
 // failed reports whether a search or a progress check has shown the manager wrong.
-func (o *Outcome) failed() bool { return o.Violation != nil || o.Error != "" }
+func (o *outcome) failed() bool { return o.Violation != nil || o.Error != "" }
 
 // open returns the managers that the job is about, and how to end its fault.
-func (j *Job) open(list []variants.Variant) (open opener, off func(), err error) {
+func (j *searchJob) open(list []variants.Variant) (open opener, off func(), err error) {
 	if j.Mutant != "" {
 		m, err := FindMutant(j.Mutant)
 		if err != nil {
@@ -101,16 +101,16 @@ func (j *Job) open(list []variants.Variant) (open opener, off func(), err error)
 
 type opener = func() core.Manager
 
-func (j *Job) subject() string { return cmp.Or(j.Variant, j.Mutant) }
+func (j *searchJob) subject() string { return cmp.Or(j.Variant, j.Mutant) }
 
 // isUsers reports whether the job is about a variant that is not built in.
-func (j *Job) isUsers() bool {
+func (j *searchJob) isUsers() bool {
 	_, unknown := variants.Find(j.Variant)
 	return j.Variant != "" && unknown != nil
 }
 
 // String names the job in progress lines and errors.
-func (j *Job) String() string {
+func (j *searchJob) String() string {
 	name := j.subject() + " " + cmp.Or(j.Program.Name, j.Program.Text)
 	if j.Layer == layerProgress {
 		name += ", one thread stopped"
@@ -118,9 +118,9 @@ func (j *Job) String() string {
 	return name
 }
 
-// CheckExplorable refuses, before any worker starts, a variant whose synchronization is
+// checkExplorable refuses, before any worker starts, a variant whose synchronization is
 // plainly invisible to the explorer. Each search repeats the check on its own program.
-func CheckExplorable(v variants.Variant) error {
+func checkExplorable(v variants.Variant) error {
 	ended := make(chan error, 1)
 	go sched.Sequential(func() {
 		defer close(ended) // a panic is left for the searches to report
@@ -139,9 +139,9 @@ func CheckExplorable(v variants.Variant) error {
 	return nil
 }
 
-// JobOf returns a job that knows its variant.
-func JobOf(v variants.Variant) Job {
-	j := Job{Variant: v.Name}
+// jobOf returns a job that knows its variant.
+func jobOf(v variants.Variant) searchJob {
+	j := searchJob{Variant: v.Name}
 	sched.Sequential(func() { // the searches report a panic
 		supported, err := explore.Operations(v.Small)
 		j.SessionsOnly = err == nil && progen.OnlySessions(func(op string) bool { return slices.Contains(supported, op) })
@@ -150,9 +150,9 @@ func JobOf(v variants.Variant) Job {
 }
 
 // outcomeOf returns the outcome of a search that ended with err.
-func outcomeOf(err error) Outcome {
+func outcomeOf(err error) outcome {
 	if errors.Is(err, explore.ErrNoVerdict) {
-		return Outcome{NoVerdict: err.Error()}
+		return outcome{NoVerdict: err.Error()}
 	}
-	return Outcome{Error: err.Error()}
+	return outcome{Error: err.Error()}
 }

@@ -38,7 +38,7 @@ func (c *Config) replayKept(ctx context.Context) (*Report, error) {
 		case r.Failure != "":
 			var text strings.Builder
 			r.Replay = c.Command
-			_ = Shown(r).WriteText(&text) // a Builder takes all
+			_ = readable(r).WriteText(&text) // a Builder takes all
 			err = exit.WithCode(exit.Failed, fmt.Errorf("the violation in %s still occurs", file))
 			return &Report{Verdict: exit.Verdict(err, "", "the other programs"), Err: err, Text: text.String()}, nil
 		}

@@ -44,10 +44,10 @@ func attempts(programs []explore.Program, killer string, limits ...int) iter.Seq
 const killerPreemptions = 3
 
 // anyProgram runs the programs on an active mutant until one finds a violation.
-func anyProgram(ctx context.Context, name string) (o Outcome) {
+func anyProgram(ctx context.Context, name string) (o outcome) {
 	m, err := FindMutant(name)
 	if err != nil {
-		return Outcome{Error: err.Error()}
+		return outcome{Error: err.Error()}
 	}
 	if name := m.Killer(mutant.Explore); progen.Find(name) != nil {
 		return searchEach(ctx, m.New, explore.Program{Name: name}, onePreemption)
@@ -62,7 +62,7 @@ func anyProgram(ctx context.Context, name string) (o Outcome) {
 			continue
 		}
 		if err != nil {
-			return Outcome{Error: err.Error()}
+			return outcome{Error: err.Error()}
 		}
 		o.Stats.Executions += r.Stats.Executions
 		if o.Violation = r.Violation; o.Violation != nil {
@@ -75,10 +75,10 @@ func anyProgram(ctx context.Context, name string) (o Outcome) {
 // anyBlocks stops a thread in the programs until an operation waits for it that
 // does not if the mutant's fault is switched off. A mutant that claims to starve must starve,
 // and one that claims the stall check must fail it.
-func anyBlocks(ctx context.Context, name string) (o Outcome) {
+func anyBlocks(ctx context.Context, name string) (o outcome) {
 	m, err := FindMutant(name)
 	if err != nil {
-		return Outcome{Error: err.Error()}
+		return outcome{Error: err.Error()}
 	}
 	if m.Claims.Has(mutant.Stall) {
 		if o := anyStalls(ctx, m); !o.killed() || m.Claims&(mutant.Starvation|mutant.Progress) == 0 {
@@ -130,16 +130,16 @@ func anyBlocks(ctx context.Context, name string) (o Outcome) {
 
 // stressLong stresses a mutant that claims to die of it for as long as there is time: how
 // much happens in one stress is the machine's to say. That the time is over is no death.
-func (w *Worker) stressLong(ctx context.Context, name string, open opener) Outcome {
+func (w *worker) stressLong(ctx context.Context, name string, open opener) outcome {
 	m, err := FindMutant(name)
 	if err != nil {
-		return Outcome{Error: err.Error()}
+		return outcome{Error: err.Error()}
 	}
 	for {
 		o := w.stressMutant(ctx, name, open)
 		switch {
 		case o.Stress == nil && ctx.Err() != nil:
-			return Outcome{}
+			return outcome{}
 		case o.killed() || !claims(m, layerStress):
 			return o
 		}
@@ -158,28 +158,28 @@ type stressed struct {
 const StressTries = 5
 
 // stressMutant does to a mutant what xbench check -quick does, and if that misses it, again.
-func (w *Worker) stressMutant(ctx context.Context, name string, open opener) Outcome {
+func (w *worker) stressMutant(ctx context.Context, name string, open opener) outcome {
 	ops := 0
 	for seed := uint64(1); seed <= StressTries; seed++ {
 		deadline, _ := ctx.Deadline()
 		cfg, err := w.quick(seed)
 		if err != nil {
-			return Outcome{Error: err.Error()}
+			return outcome{Error: err.Error()}
 		}
 		cfg.Variants, cfg.Suite, cfg.ScaleWorkers = []variants.Variant{{Name: name, New: open}}, nil, 0
 		cfg.Budget = min(cfg.Budget, time.Until(deadline)/time.Duration(StressTries+1-seed))
 		cfg.Output = check.Output{Out: io.Discard}
 		r, err := check.Run(ctx, cfg)
 		if r == nil {
-			return Outcome{Error: err.Error()}
+			return outcome{Error: err.Error()}
 		}
 		found := r.Evidence.Subjects[0]
 		if ops += found.Operations; found.Violation != "" {
-			return Outcome{Stress: &stressed{r.Outcomes[0].Load, ops, found.Violation}}
+			return outcome{Stress: &stressed{r.Outcomes[0].Load, ops, found.Violation}}
 		}
 		if err != nil {
-			return Outcome{Error: err.Error()}
+			return outcome{Error: err.Error()}
 		}
 	}
-	return Outcome{}
+	return outcome{}
 }

@@ -33,10 +33,10 @@ var mistakes = []struct {
 }
 
 // mistakeJobs returns the jobs of xbench explore -mistakes.
-func mistakeJobs() (jobs []Job) {
+func mistakeJobs() (jobs []searchJob) {
 	for _, m := range mistakes {
 		m.program.Asked = true
-		jobs = append(jobs, Job{Layer: layerExplore, Mutant: m.mutant, Program: m.program})
+		jobs = append(jobs, searchJob{Layer: layerExplore, Mutant: m.mutant, Program: m.program})
 	}
 	return jobs
 }
@@ -45,7 +45,7 @@ func mistakeJobs() (jobs []Job) {
 // has no verdict line. It uses only the limits and the command of cfg.
 func Mistakes(ctx context.Context, cfg Config) *Report {
 	cfg.mistakes = true
-	found, err := cfg.search(ctx, mistakeJobs(), func(*Job, *Outcome) {})
+	found, err := cfg.search(ctx, mistakeJobs(), func(*searchJob, *outcome) {})
 	text, missed := describeMistakes(found.Explore)
 	r := &Report{Text: text, Partial: err != nil, Evidence: found.Explore, Err: err}
 	switch {

@@ -25,24 +25,24 @@ type MutantRun struct {
 // Run returns the kill matrix and the mutants that survived a layer that claims
 // them. After an error the matrix has what was run until then.
 func (r *MutantRun) Run(ctx context.Context) (matrix *evidence.Mutants, survivors []string, err error) {
-	var jobs []Job
+	var jobs []searchJob
 	for _, layer := range []string{layerExplore, layerProgress, layerKit, layerStress} { // the slowest last
 		for _, m := range r.Mutants {
 			if r.Full || claims(&m, layer) {
-				jobs = append(jobs, Job{Layer: layer, Mutant: m.Name, Any: true})
+				jobs = append(jobs, searchJob{Layer: layer, Mutant: m.Name, Any: true})
 			}
 		}
 	}
-	deaths := map[string]map[string]*Outcome{} // by mutant and layer
+	deaths := map[string]map[string]*outcome{} // by mutant and layer
 	for _, m := range r.Mutants {
-		deaths[m.Name] = map[string]*Outcome{}
+		deaths[m.Name] = map[string]*outcome{}
 	}
 	started := time.Now()
-	pool := Pool{Processes: r.Processes, Budget: r.Budget, Least: 10 * time.Second}
+	pool := workerPool{Processes: r.Processes, Budget: r.Budget, Least: 10 * time.Second}
 	if !r.Full {
 		pool.Least = max(pool.Least, r.Budget/10) // each is to die, and a busy machine takes longer to see it
 	}
-	_, err = pool.Run(ctx, jobs, func(j *Job, o *Outcome) {
+	_, err = pool.Run(ctx, jobs, func(j *searchJob, o *outcome) {
 		r.Ended(len(jobs), j.Mutant+", "+j.Layer)
 		deaths[j.Mutant][j.Layer] = o
 	})
@@ -74,12 +74,12 @@ func claims(m *mutant.Mutant, layer string) bool {
 
 // killed reports whether the layer has noticed: that it hangs the process, or
 // ends it, is notice enough.
-func (o *Outcome) killed() bool {
+func (o *outcome) killed() bool {
 	return o != nil && (o.Kit != nil || o.Stress != nil || o.Violation != nil || o.Error != "" || o.Blocked != "")
 }
 
 // death says how, in a few words.
-func (o *Outcome) death() string {
+func (o *outcome) death() string {
 	switch {
 	case o == nil:
 		return ""

@@ -9,9 +9,9 @@ import (
 	"xidlab/internal/sched"
 )
 
-// A Plan says which programs to explore on which managers.
-type Plan struct {
-	Subjects     []Job // only Variant or Mutant is set
+// A plan says which programs to explore on which managers.
+type plan struct {
+	Subjects     []searchJob // only Variant or Mutant is set
 	Programs     []explore.Program
 	Small, Large sched.Config // by the size of the program
 	Deepen       bool         // raise the bound of large programs while there is time
@@ -23,7 +23,7 @@ type Plan struct {
 }
 
 // Jobs returns the small searches first, then the progress checks. The large searches get the time left over.
-func (plan *Plan) Jobs() (jobs []Job) {
+func (plan *plan) Jobs() (jobs []searchJob) {
 	translated := map[[2]string]bool{} // by subject and text
 	for _, large := range []bool{false, true} {
 		if large && plan.Progress {
@@ -49,7 +49,7 @@ func (plan *Plan) Jobs() (jobs []Job) {
 }
 
 // searches returns the parts of the search of p on a subject.
-func (plan *Plan) searches(s Job, p explore.Program, deepen bool) (jobs []Job) {
+func (plan *plan) searches(s searchJob, p explore.Program, deepen bool) (jobs []searchJob) {
 	s.Layer, s.Program, s.Config = layerExplore, p, plan.Small
 	if p.Large {
 		s.Config = plan.Large
@@ -70,7 +70,7 @@ func (plan *Plan) searches(s Job, p explore.Program, deepen bool) (jobs []Job) {
 	return jobs
 }
 
-func (plan *Plan) progressJobs() (jobs []Job) {
+func (plan *plan) progressJobs() (jobs []searchJob) {
 	for _, p := range slices.Concat(explore.Crossings(), explore.Ladders()) {
 		for _, s := range plan.Subjects {
 			s.Layer, s.Program = layerProgress, p

@@ -21,8 +21,8 @@ import (
 	"xidlab/internal/stack"
 )
 
-// A Pool executes jobs in worker processes.
-type Pool struct {
+// A workerPool executes jobs in worker processes.
+type workerPool struct {
 	Processes int
 	Budget    time.Duration // for all jobs together
 	Least     time.Duration // the smallest time limit that a job gets; unless it is 0, the jobs may overrun the budget
@@ -43,9 +43,9 @@ const hangs = "no verdict: the search hangs, in an endless or slow loop or on un
 
 // Run does the jobs, in order as far as there are processes, and calls done for
 // each when it has ended, one at a time. The outcome of a job that has not ended is nil.
-func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([]*Outcome, error) {
+func (p workerPool) Run(ctx context.Context, jobs []searchJob, done func(*searchJob, *outcome)) ([]*outcome, error) {
 	deadline := time.Now().Add(p.Budget)
-	outcomes := make([]*Outcome, len(jobs))
+	outcomes := make([]*outcome, len(jobs))
 	var mu sync.Mutex
 	times := newTimetable(p, jobs)
 	take := func() int {
@@ -99,7 +99,7 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 	return outcomes, cmp.Or(failed, ctx.Err())
 }
 
-// A process is the parent's handle on a [Worker].
+// A process is the parent's handle on a [worker].
 type process struct {
 	cmd     *exec.Cmd
 	in      io.WriteCloser
@@ -128,7 +128,7 @@ func startWorker(args []string) (*process, error) {
 }
 
 // do hands w a job, and reports whether w can do another.
-func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcome, alive bool) {
+func (w *process) do(ctx context.Context, j *searchJob, grace time.Duration) (o outcome, alive bool) {
 	answer := make(chan error, 1)
 	go func() {
 		err := json.NewEncoder(w.in).Encode(j)
@@ -148,7 +148,7 @@ func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcom
 			return o, true
 		}
 		if _, garbled := errors.AsType[*json.SyntaxError](err); garbled {
-			return Outcome{NoVerdict: "no verdict: a package prints to standard output through a copy of os.Stdout: print to standard error"}, false
+			return outcome{NoVerdict: "no verdict: a package prints to standard output through a copy of os.Stdout: print to standard error"}, false
 		}
 		w.cmd.Wait() // so that all of stderr is there
 		return outcomeOfCrash(w.stderr.String(), w.cmd.ProcessState), false
@@ -157,34 +157,34 @@ func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcom
 		<-answer
 		// A built-in variant is fully instrumented, so its hang is a failure.
 		if j.isUsers() {
-			return Outcome{NoVerdict: hangs}, false
+			return outcome{NoVerdict: hangs}, false
 		}
-		return Outcome{Error: "it hangs"}, false
+		return outcome{Error: "it hangs"}, false
 	case <-ctx.Done():
 		w.cmd.Process.Kill()
 		<-answer
-		return Outcome{}, false
+		return outcome{}, false
 	}
 }
 
 // outcomeOfCrash blames the manager only for what its own code has done. The searches recover its panics,
 // so that leaves an endless recursion, a panic in an uninstrumented goroutine, and a call of os.Exit.
-func outcomeOfCrash(stderr string, state *os.ProcessState) Outcome {
+func outcomeOfCrash(stderr string, state *os.ProcessState) outcome {
 	why, _, _ := strings.Cut(strings.TrimSpace(stderr), "\n")
 	crashed := stack.Parse(stderr)
 	switch {
 	case len(crashed) == 0 && state.ExitCode() >= 0 && why == "":
-		return Outcome{Error: "the manager ended the process: " + state.String()}
+		return outcome{Error: "the manager ended the process: " + state.String()}
 	case state.ExitCode() < 0 || strings.Contains(stderr, "out of memory") || strings.Contains(stderr, "cannot allocate memory"):
-		return Outcome{NoVerdict: fmt.Sprintf("no verdict: the search's process ended (%s): allow it more memory, or use fewer -processes", cmp.Or(why, state.String()))}
+		return outcome{NoVerdict: fmt.Sprintf("no verdict: the search's process ended (%s): allow it more memory, or use fewer -processes", cmp.Or(why, state.String()))}
 	case len(crashed) > 0:
 		at, own := crashed[0].Innermost()
 		if frames := crashed[0].Own(); own || len(frames) > 0 && strings.Contains(stderr, "stack overflow") {
-			return Outcome{Error: fmt.Sprintf("the process ended: %s, in %v", why, frames[0])}
+			return outcome{Error: fmt.Sprintf("the process ended: %s, in %v", why, frames[0])}
 		}
 		why += ", in " + at.String()
 	}
-	return Outcome{NoVerdict: "no verdict: " + sched.OwnFault + why}
+	return outcome{NoVerdict: "no verdict: " + sched.OwnFault + why}
 }
 
 func (w *process) end() {

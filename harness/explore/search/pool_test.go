@@ -35,10 +35,10 @@ func TestWorkers(t *testing.T) {
 		t.Cleanup(w.end)
 		return w
 	}
-	search := Job{Layer: layerExplore, Variant: "epoch", Program: explore.Programs[0], Limit: time.Hour}
+	search := searchJob{Layer: layerExplore, Variant: "epoch", Program: explore.Programs[0], Limit: time.Hour}
 
 	w := start()
-	if o, alive := w.do(t.Context(), &Job{Layer: layerExplore, Variant: "nobody"}, grace); !alive || !strings.Contains(o.Error, "nobody") {
+	if o, alive := w.do(t.Context(), &searchJob{Layer: layerExplore, Variant: "nobody"}, grace); !alive || !strings.Contains(o.Error, "nobody") {
 		t.Errorf("nonsense: %+v, alive %v", o, alive)
 	}
 	if o, alive := w.do(t.Context(), &search, grace); !alive || o.Error != "" || !o.Stats.Complete {
@@ -61,8 +61,8 @@ func TestWorkers(t *testing.T) {
 }
 
 func TestHangEndsTheVariant(t *testing.T) {
-	job := Job{Layer: layerExplore, Variant: "hanging", Program: explore.Programs[0]}
-	outcomes, err := Pool{Processes: 1, Least: time.Millisecond, grace: time.Millisecond}.Run(t.Context(), []Job{job, job}, func(*Job, *Outcome) {})
+	job := searchJob{Layer: layerExplore, Variant: "hanging", Program: explore.Programs[0]}
+	outcomes, err := workerPool{Processes: 1, Least: time.Millisecond, grace: time.Millisecond}.Run(t.Context(), []searchJob{job, job}, func(*searchJob, *outcome) {})
 	if err != nil || outcomes[0].NoVerdict != hangs || outcomes[1] != nil {
 		t.Errorf("%v: %+v, then %+v", err, outcomes[0], outcomes[1])
 	}
@@ -76,12 +76,12 @@ func recurse() core.Manager {
 }
 
 func TestWhoseCrash(t *testing.T) {
-	var jobs []Job
+	var jobs []searchJob
 	for _, name := range []string{"recursing", "exiting", "rwmutex"} {
-		jobs = append(jobs, Job{Layer: layerExplore, Variant: name, Program: explore.Programs[0]})
+		jobs = append(jobs, searchJob{Layer: layerExplore, Variant: name, Program: explore.Programs[0]})
 	}
 	jobs[2].Config.Strategy = -1 // the model checker panics
-	o, err := Pool{Processes: 1, Budget: time.Hour}.Run(t.Context(), jobs, func(*Job, *Outcome) {})
+	o, err := workerPool{Processes: 1, Budget: time.Hour}.Run(t.Context(), jobs, func(*searchJob, *outcome) {})
 	if err != nil || !strings.Contains(o[0].Error, "in search.recurse (pool_test.go") || !strings.Contains(o[1].Error, "exit status 3") ||
 		o[2].Error != "" || !strings.Contains(o[2].NoVerdict, sched.OwnFault) {
 		t.Errorf("%v\n%+v\n%+v\n%+v", err, o[0], o[1], o[2])

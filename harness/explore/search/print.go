@@ -11,9 +11,9 @@ import (
 	"xidlab/internal/evidence"
 )
 
-// Print writes the table of e without the programs that no subject has run, and then one
+// printTable writes the table of e without the programs that no subject has run, and then one
 // line for each subject that skips programs.
-func Print(w io.Writer, e *evidence.Explore) error {
+func printTable(w io.Writer, e *evidence.Explore) error {
 	var subjects []string
 	runs, skipped, lacks := map[string]bool{}, map[string]int{}, map[string][]string{}
 	for _, s := range e.Searches {

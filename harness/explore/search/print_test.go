@@ -12,11 +12,11 @@ import (
 )
 
 func TestSkippedAndUndecided(t *testing.T) {
-	var jobs []Job
+	var jobs []searchJob
 	for _, name := range []string{"split", "split", "pins", "guards"} {
-		jobs = append(jobs, Job{Layer: layerExplore, Variant: "mine", Program: explore.Program{Name: name}})
+		jobs = append(jobs, searchJob{Layer: layerExplore, Variant: "mine", Program: explore.Program{Name: name}})
 	}
-	e := Evidence(jobs, []*Outcome{
+	e := summarise(jobs, []*outcome{
 		{Stats: sched.Stats{Exhausted: true}}, new(outcomeOf(explore.ErrInvisible)),
 		{Lacks: []string{"Retainer", "Pinner"}}, {Lacks: []string{"Retainer"}},
 	}, "xbench")
@@ -25,7 +25,7 @@ func TestSkippedAndUndecided(t *testing.T) {
 	}
 	var b strings.Builder
 	const want = "mine: skipped 2 of the programs; it lacks Pinner, Retainer\n"
-	if err := Print(&b, e); err != nil || !strings.Contains(b.String(), want) || strings.Contains(b.String(), "guards") {
+	if err := printTable(&b, e); err != nil || !strings.Contains(b.String(), want) || strings.Contains(b.String(), "guards") {
 		t.Errorf("%v:\n%s", err, &b)
 	}
 }

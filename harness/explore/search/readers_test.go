@@ -87,15 +87,15 @@ func TestMovedReaderShowsEarlyAndBehindALag(t *testing.T) {
 }
 
 func TestVerdictNamesSkippedChecks(t *testing.T) {
-	jobs := []Job{{Variant: "e", SessionsOnly: true}, {Variant: "e", Layer: layerProgress}}
+	jobs := []searchJob{{Variant: "e", SessionsOnly: true}, {Variant: "e", Layer: layerProgress}}
 	once := sched.Config{MaxExecutions: 1}
 	for keeps, skips := range map[uint64]bool{1: false, 100: true} {
 		open := denseEngines(false, true, keeps)
-		for _, o := range []Outcome{
+		for _, o := range []outcome{
 			search(t.Context(), open, explore.Program{Text: "g=a.Retain || h=b.Retain"}, once),
 			searchEach(t.Context(), open, explore.Program{Name: "generated-queues"}, once),
 		} {
-			gaps := strings.Join(skippedChecks(jobs, []*Outcome{&o, nil}), "; ")
+			gaps := strings.Join(skippedChecks(jobs, []*outcome{&o, nil}), "; ")
 			if o.ended() || strings.Contains(gaps, "lagging horizon of e") != skips ||
 				!strings.Contains(gaps, "the progress of e") {
 				t.Errorf("with a lag of %d: %s; %+v", keeps, gaps, o)

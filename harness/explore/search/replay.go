@@ -33,7 +33,7 @@ type saved struct {
 }
 
 // encodeViolation completes the report of the violation in o, and returns the file for [Replay].
-func encodeViolation(j *Job, o *Outcome) []byte {
+func encodeViolation(j *searchJob, o *outcome) []byte {
 	v, r := o.Violation, o.Violation.Report
 	r.Variant, r.Seed, r.Found = j.subject(), j.Config.Seed, describeFinding(&o.Config, v)
 	s := saved{j.Variant, j.Mutant, v.Program, v.Schedule.String(), r.Found, r.Seed}
@@ -43,7 +43,7 @@ func encodeViolation(j *Job, o *Outcome) []byte {
 
 // write stores a failure in fs.Dir, as a file for [Replay] and as a page. A test gets no page. Its file is named
 // after its content, so that it replaces no earlier one.
-func (fs *Failures) write(f *failure) {
+func (fs *failures) write(f *failure) {
 	name := strings.NewReplacer("/", "-", " ", "-").Replace(f.report.Variant) + "-" + cmp.Or(f.program, "program")
 	base := filepath.Join(fs.Dir, name)
 	err := os.MkdirAll(fs.Dir, 0o777)
@@ -54,7 +54,7 @@ func (fs *Failures) write(f *failure) {
 		var page bytes.Buffer
 		f.report.Replay += " -replay " + base + ".json"
 		f.written = "page      " + format.Line(base) + ".html has every step\n"
-		err = cmp.Or(err, Shown(f.report).WriteHTML(&page), atomicfile.Write(base+".html", page.Bytes()))
+		err = cmp.Or(err, readable(f.report).WriteHTML(&page), atomicfile.Write(base+".html", page.Bytes()))
 	}
 	if err := cmp.Or(err, atomicfile.Write(base+".json", f.file)); err != nil {
 		f.report.Replay, f.written, fs.Unwritten = "", "", cmp.Or(fs.Unwritten, err)
@@ -72,10 +72,10 @@ func Replay(ctx context.Context, w io.Writer, name string, text []byte, cfg Conf
 	if err != nil {
 		return exit.UsageError(err)
 	}
-	if err := Shown(r).WriteText(w); err != nil || r.Failure == "" {
+	if err := readable(r).WriteText(w); err != nil || r.Failure == "" {
 		return err
 	}
-	program, failure := cmp.Or(r.Program, "the program"), strings.TrimSuffix(Shown(r).Failure, ".")
+	program, failure := cmp.Or(r.Program, "the program"), strings.TrimSuffix(readable(r).Failure, ".")
 	return exit.WithCode(exit.Failed, fmt.Errorf("%s on %s: %s", program, r.Variant, failure))
 }
 
@@ -91,7 +91,7 @@ func (s *saved) replay(ctx context.Context, name, command string, list []variant
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	j := Job{Variant: s.Variant, Mutant: s.Mutant, Program: s.Program}
+	j := searchJob{Variant: s.Variant, Mutant: s.Mutant, Program: s.Program}
 	open, off, err := j.open(list)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)

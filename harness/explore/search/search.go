@@ -76,13 +76,13 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 			return r, err
 		}
 	}
-	plan := Plan{Subjects: subjects, Programs: cfg.Programs, Small: cfg.Small, Large: cfg.Large, Deepen: cfg.Deepen,
+	plan := plan{Subjects: subjects, Programs: cfg.Programs, Small: cfg.Small, Large: cfg.Large, Deepen: cfg.Deepen,
 		Asked: cfg.Asked, Progress: cfg.Stalls, Translate: !cfg.Chosen, Processes: cfg.Processes,
 		Executions: cfg.Executions}
-	failures := &Failures{Dir: cfg.Dir, Command: cfg.Command, Test: cfg.Test}
+	failures := &failures{Dir: cfg.Dir, Command: cfg.Command, Test: cfg.Test}
 	var undecided []string // each reason of a variant once
 	reasons, began := map[[2]string]bool{}, time.Now()
-	found, ended := cfg.search(ctx, plan.Jobs(), func(j *Job, o *Outcome) {
+	found, ended := cfg.search(ctx, plan.Jobs(), func(j *searchJob, o *outcome) {
 		if cfg.Progress != nil {
 			cfg.Progress(min(time.Since(began).Seconds()/cfg.Budget.Seconds(), 1), j.String())
 		}
@@ -96,7 +96,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	})
 	var text strings.Builder
 	if failures.Print(&text); failures.Subjects == nil { // the tables would push a failure off the screen
-		Print(&text, found.Explore)
+		printTable(&text, found.Explore)
 		writeWaits(&text, found.waits)
 	}
 	failures.Tell(found.Explore)
@@ -109,13 +109,13 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 }
 
 // subjects returns jobs that know what they are about.
-func (c *Config) subjects() (subjects []Job, err error) {
+func (c *Config) subjects() (subjects []searchJob, err error) {
 	if c.Mutant != "" {
-		subjects = []Job{{Mutant: c.Mutant}}
+		subjects = []searchJob{{Mutant: c.Mutant}}
 		_, err = FindMutant(c.Mutant)
 	}
 	for _, v := range c.Variants {
-		subjects, err = append(subjects, JobOf(v)), cmp.Or(err, CheckExplorable(v))
+		subjects, err = append(subjects, jobOf(v)), cmp.Or(err, checkExplorable(v))
 	}
 	if err != nil {
 		return nil, exit.UsageError(err)
@@ -128,37 +128,37 @@ const leastExtended = time.Millisecond
 
 // search runs the jobs within the budget and returns what they found. If the budget is too short for
 // a verdict, it runs them again with a minimum time for each.
-func (c *Config) search(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) (findings, error) {
+func (c *Config) search(ctx context.Context, jobs []searchJob, done func(*searchJob, *outcome)) (findings, error) {
 	started := time.Now()
-	pool := Pool{Processes: c.Processes, Budget: c.Budget, Args: c.Args}
+	pool := workerPool{Processes: c.Processes, Budget: c.Budget, Args: c.Args}
 	outcomes, err := pool.Run(ctx, jobs, done)
 	if err == nil && c.Budget >= leastExtended && c.needsTime(jobs, outcomes) {
 		pool.Least = min(max(c.Budget/300, 200*time.Millisecond), time.Second)
 		outcomes, err = pool.Run(ctx, jobs, done)
 	}
-	e := Evidence(jobs, outcomes, c.Command)
+	e := summarise(jobs, outcomes, c.Command)
 	e.Seed, e.Processes, e.ProgramsChosen = c.Seed, c.Processes, c.Chosen
 	e.BudgetSeconds, e.WallSeconds = c.Budget.Seconds(), time.Since(started).Seconds()
-	waits, gaps := GatherWaits(jobs, outcomes), Gaps(e, jobs, outcomes)
+	waits, gaps := gatherWaits(jobs, outcomes), gaps(e, jobs, outcomes)
 	return findings{Explore: e, waits: waits, gaps: gaps, mostRan: mostRan(outcomes)}, err
 }
 
-func mostRan(outcomes []*Outcome) bool {
-	ran := slices.DeleteFunc(slices.Clone(outcomes), func(o *Outcome) bool { return o == nil })
+func mostRan(outcomes []*outcome) bool {
+	ran := slices.DeleteFunc(slices.Clone(outcomes), func(o *outcome) bool { return o == nil })
 	return 2*len(ran) >= len(outcomes)
 }
 
 // needsTime reports whether only the budget has kept the jobs from a verdict.
-func (c *Config) needsTime(jobs []Job, outcomes []*Outcome) bool {
+func (c *Config) needsTime(jobs []searchJob, outcomes []*outcome) bool {
 	if c.mistakes {
-		return slices.ContainsFunc(outcomes, func(o *Outcome) bool {
+		return slices.ContainsFunc(outcomes, func(o *outcome) bool {
 			return o == nil || o.Late && o.Violation == nil
 		})
 	}
-	settled := slices.ContainsFunc(outcomes, func(o *Outcome) bool {
+	settled := slices.ContainsFunc(outcomes, func(o *outcome) bool {
 		return o != nil && (o.Violation != nil || o.Error != "" || o.NoVerdict != "")
 	})
-	found := findings{Explore: Evidence(jobs, outcomes, c.Command), mostRan: mostRan(outcomes)}
+	found := findings{Explore: summarise(jobs, outcomes, c.Command), mostRan: mostRan(outcomes)}
 	return !settled && errors.Is(found.fault(), errNoTime)
 }
 
@@ -189,7 +189,7 @@ func vacuumGaps(w io.Writer, list []variants.Variant, failed []string) (gaps []s
 }
 
 // writeWaits prints the progress table, and names the subjects on which none of its programs ran.
-func writeWaits(w io.Writer, waits Waits) {
+func writeWaits(w io.Writer, waits waits) {
 	var ran, skipped []string
 	for _, s := range waits.Subjects {
 		if len(waits.Ops[s]) > 0 {

@@ -19,10 +19,10 @@ func TestShortBudgetIsExtended(t *testing.T) {
 		f := &Config{Budget: leastExtended, Processes: 1, mistakes: mistakes}
 		jobs := mistakeJobs()
 		if !mistakes {
-			plan := Plan{Subjects: []Job{{Variant: "rwmutex"}}, Programs: Programs()[:5]}
+			plan := plan{Subjects: []searchJob{{Variant: "rwmutex"}}, Programs: Programs()[:5]}
 			jobs = plan.Jobs()
 		}
-		found, err := f.search(t.Context(), jobs, func(*Job, *Outcome) {})
+		found, err := f.search(t.Context(), jobs, func(*searchJob, *outcome) {})
 		if err != nil || !found.mostRan {
 			t.Errorf("mistakes %v: %v, and not checked: %q", mistakes, err, found.gaps)
 		}
@@ -30,7 +30,7 @@ func TestShortBudgetIsExtended(t *testing.T) {
 }
 
 func TestFewProgressChecksAreNoPass(t *testing.T) {
-	f := findings{Explore: &evidence.Explore{Waits: make([]evidence.Wait, 1)}, waits: Waits{Subjects: []string{"mine"}}}
+	f := findings{Explore: &evidence.Explore{Waits: make([]evidence.Wait, 1)}, waits: waits{Subjects: []string{"mine"}}}
 	for _, f.mostRan = range []bool{false, true} {
 		if err := f.fault(); (err == nil) != f.mostRan {
 			t.Errorf("most jobs ran: %v; %v", f.mostRan, err)
@@ -48,7 +48,7 @@ func TestEachMissingVerdictIsListedBesideAFailure(t *testing.T) {
 }
 
 func TestMistakesThatWereNotSearchedAreMissing(t *testing.T) {
-	if _, missed := describeMistakes(Evidence(mistakeJobs(), make([]*Outcome, 5), "")); len(missed) != 5 {
+	if _, missed := describeMistakes(summarise(mistakeJobs(), make([]*outcome, 5), "")); len(missed) != 5 {
 		t.Errorf("%q are missing", missed)
 	}
 }

@@ -75,9 +75,9 @@ func TestSessionFamiliesFindBugs(t *testing.T) {
 }
 
 func TestSessionFamiliesGetTheTimeOfSkippedPrograms(t *testing.T) {
-	subject := JobOf(variants.Variant{Name: "mine", New: enginetest.Options{}.New})
-	jobs := (&Plan{Subjects: []Job{subject}, Programs: Programs(), Deepen: true, Progress: true}).Jobs()
-	times, left := newTimetable(Pool{Processes: 1, Budget: time.Minute}, jobs), time.Minute
+	subject := jobOf(variants.Variant{Name: "mine", New: enginetest.Options{}.New})
+	jobs := (&plan{Subjects: []searchJob{subject}, Programs: Programs(), Deepen: true, Progress: true}).Jobs()
+	times, left := newTimetable(workerPool{Processes: 1, Budget: time.Minute}, jobs), time.Minute
 	for i := times.take(left); i >= 0; i = times.take(left) {
 		if jobs[i].isFamily() {
 			left -= jobs[i].Limit

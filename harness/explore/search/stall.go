@@ -12,7 +12,7 @@ import (
 
 // anyStalls looks for an operation that fails the stall check with the mutant's fault and
 // passes without it. If the mutant names an operation, only that one counts.
-func anyStalls(ctx context.Context, m *mutant.Mutant) (o Outcome) {
+func anyStalls(ctx context.Context, m *mutant.Mutant) (o outcome) {
 	ops := stall.Operations(m.New())
 	if op := m.Killer(mutant.Stall); op != "" {
 		ops = []string{op}
@@ -29,7 +29,7 @@ func anyStalls(ctx context.Context, m *mutant.Mutant) (o Outcome) {
 		wrong, err := stall.Check(m.New, op, stall.Quick)
 		off()
 		if err != nil {
-			return Outcome{Error: err.Error()}
+			return outcome{Error: err.Error()}
 		}
 		o.Stats.Executions += wrong.Passed + wrong.Blocked + wrong.Failed
 		neverBlocks := len(right.Failures(true)) == 0

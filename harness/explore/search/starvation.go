@@ -46,12 +46,12 @@ func Starvation(ctx context.Context, w io.Writer, cfg Config) error {
 		return exit.WithCode(exit.Failed, fmt.Errorf("operations that starve: %d", starved))
 	}
 	_, err = fmt.Fprintf(w, "each operation returns within %d of its own steps\n"+
-		"other threads ran every %d steps; for shorter retry loops, see the progress table of xbench explore\n", starvation.Limit, StarvationPeriod)
+		"other threads ran every %d steps; for shorter retry loops, see the progress table of xbench explore\n", starvation.Limit, starvationPeriod)
 	return err
 }
 
 // starving checks every operation of the job's variant or mutant, and returns how many starve.
-func starving(ctx context.Context, w io.Writer, j *Job, list []variants.Variant) (starved int, err error) {
+func starving(ctx context.Context, w io.Writer, j *searchJob, list []variants.Variant) (starved int, err error) {
 	open, off, err := j.open(list)
 	if err != nil {
 		return 0, err
@@ -94,7 +94,7 @@ func starvationUndecided(err error) bool {
 
 // anyStarves looks for an operation that starves with the mutant's fault and not without
 // it. If the mutant names an operation, only that one counts.
-func anyStarves(ctx context.Context, m *mutant.Mutant) (o Outcome) {
+func anyStarves(ctx context.Context, m *mutant.Mutant) (o outcome) {
 	ops := starvation.Operations(m.New())
 	if op := m.Killer(mutant.Starvation); op != "" {
 		ops = []string{op}
@@ -110,7 +110,7 @@ func anyStarves(ctx context.Context, m *mutant.Mutant) (o Outcome) {
 		wrong, err := starvation.Check(m.New, op, starvation.Limit)
 		off()
 		if err != nil {
-			return Outcome{Error: err.Error()}
+			return outcome{Error: err.Error()}
 		}
 		o.Stats.Executions += wrong.Scenarios
 		if wrong.Starved {
@@ -121,5 +121,5 @@ func anyStarves(ctx context.Context, m *mutant.Mutant) (o Outcome) {
 	return o
 }
 
-// StarvationPeriod is the number of an operation's steps between two interruptions.
-const StarvationPeriod = starvation.Period
+// starvationPeriod is the number of an operation's steps between two interruptions.
+const starvationPeriod = starvation.Period

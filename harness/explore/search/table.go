@@ -19,12 +19,12 @@ type cell struct {
 	took         time.Duration
 	lacks        bool
 	wrong        bool
-	noVerdict    string   // the first reason
-	job          *Job     // one of them
-	worst        *Outcome // the first that lacks something or is wrong
+	noVerdict    string     // the first reason
+	job          *searchJob // one of them
+	worst        *outcome   // the first that lacks something or is wrong
 }
 
-func (c *cell) add(o *Outcome) {
+func (c *cell) add(o *outcome) {
 	if c.ended == 0 {
 		c.Exhausted, c.cfg = true, o.Config
 	}
@@ -67,7 +67,7 @@ type searchTable struct {
 }
 
 // gather puts together what belongs together.
-func gather(jobs []Job, outcomes []*Outcome) *searchTable {
+func gather(jobs []searchJob, outcomes []*outcome) *searchTable {
 	t := &searchTable{cells: map[[2]string]*cell{}}
 	for i := range jobs {
 		j := &jobs[i]
@@ -94,16 +94,16 @@ func gather(jobs []Job, outcomes []*Outcome) *searchTable {
 	return t
 }
 
-// Waits holds the results of the progress jobs.
-type Waits struct {
+// waits holds the results of the progress jobs.
+type waits struct {
 	Subjects []string                        // in job order
 	Ops      map[string][]explore.OpProgress // by subject
 	Late     []string                        // the subjects with a job that ran out of time or did not start
 }
 
-// GatherWaits collects the progress jobs that have ended.
-func GatherWaits(jobs []Job, outcomes []*Outcome) Waits {
-	w := Waits{Ops: map[string][]explore.OpProgress{}}
+// gatherWaits collects the progress jobs that have ended.
+func gatherWaits(jobs []searchJob, outcomes []*outcome) waits {
+	w := waits{Ops: map[string][]explore.OpProgress{}}
 	for i, o := range outcomes {
 		s := jobs[i].subject()
 		if jobs[i].Layer == layerProgress && (o == nil || o.Late) && !slices.Contains(w.Late, s) {

@@ -26,11 +26,11 @@ const (
 	overrun       = 10               // the part of the budget, as a divisor, by which this may exceed it
 )
 
-// A timetable shares the budget of a Pool among its jobs, which start in their order.
+// A timetable shares the budget of a workerPool among its jobs, which start in their order.
 // Those of a user's variants go first, so that a short budget does not leave them out.
 type timetable struct {
-	Pool
-	jobs    []Job
+	workerPool
+	jobs    []searchJob
 	queue   []int     // the jobs that have not started
 	weights []float64 // of each job
 	waiting float64   // the sum for the jobs that have not started
@@ -41,8 +41,8 @@ type timetable struct {
 	minimal      map[string]bool // by subject: it has a failure that more time would not shorten
 }
 
-func newTimetable(p Pool, jobs []Job) *timetable {
-	t := &timetable{Pool: p, jobs: jobs, weights: make([]float64, len(jobs)), failed: map[string]bool{}, hung: map[string]bool{}}
+func newTimetable(p workerPool, jobs []searchJob) *timetable {
+	t := &timetable{workerPool: p, jobs: jobs, weights: make([]float64, len(jobs)), failed: map[string]bool{}, hung: map[string]bool{}}
 	t.minimal = map[string]bool{}
 	var families, late, last, builtIn []int
 	for i := range jobs {
@@ -114,7 +114,7 @@ func (t *timetable) take(left time.Duration) int {
 }
 
 // ended takes note of an outcome.
-func (t *timetable) ended(j *Job, o *Outcome) {
+func (t *timetable) ended(j *searchJob, o *outcome) {
 	t.failed[j.subject()] = t.failed[j.subject()] || o.failed()
 	t.minimal[j.subject()] = t.minimal[j.subject()] || o.Error != "" || o.Violation != nil && !o.Violation.Cut
 	t.hung[j.subject()] = t.hung[j.subject()] || o.NoVerdict == hangs

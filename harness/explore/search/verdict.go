@@ -17,7 +17,7 @@ import (
 // findings is the result of a run of the model checker.
 type findings struct {
 	*evidence.Explore
-	waits     Waits
+	waits     waits
 	gaps      []string // what was not checked
 	mostRan   bool     // of the jobs
 	failed    []string // managers

@@ -22,8 +22,8 @@ import (
 	"xidlab/variants"
 )
 
-// A Worker executes jobs in a process that a [Pool] has started.
-type Worker struct {
+// A worker executes jobs in a process that a [workerPool] has started.
+type worker struct {
 	Variants []variants.Variant
 	quick    func(seed uint64) (check.Config, error) // see Serve
 }
@@ -46,15 +46,15 @@ func Serve(stdout io.Writer, list []variants.Variant, quick func(seed uint64) (c
 	signal.Ignore(os.Interrupt) // the parent handles it
 	lifecycle.EndWithParent()
 	stderr := os.Stderr // serve replaces it
-	fmt.Fprintln(stderr, "xbench:", (&Worker{list, quick}).serve(os.Stdin, stdout))
+	fmt.Fprintln(stderr, "xbench:", (&worker{list, quick}).serve(os.Stdin, stdout))
 	os.Exit(exit.Environment)
 }
 
 // serve does the jobs that it reads. When there are no more to come it ends the
 // process, whatever it is at: nobody waits for that any more.
-func (w *Worker) serve(in io.Reader, out io.Writer) error {
+func (w *worker) serve(in io.Reader, out io.Writer) error {
 	fmt.Fprint(out, greeting)
-	jobs, outcomes := make(chan Job), json.NewEncoder(out)
+	jobs, outcomes := make(chan searchJob), json.NewEncoder(out)
 	// What a manager prints must not mix with the outcomes.
 	discard, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
 	if err != nil {
@@ -66,7 +66,7 @@ func (w *Worker) serve(in io.Reader, out io.Writer) error {
 	failed := make(chan error)
 	go func() {
 		for in := json.NewDecoder(in); ; {
-			var j Job
+			var j searchJob
 			if err := in.Decode(&j); err == io.EOF {
 				os.Exit(0)
 			} else if err != nil {
@@ -76,7 +76,7 @@ func (w *Worker) serve(in io.Reader, out io.Writer) error {
 		}
 	}()
 	for {
-		var j Job
+		var j searchJob
 		select {
 		case err := <-failed:
 			return err
@@ -91,7 +91,7 @@ func (w *Worker) serve(in io.Reader, out io.Writer) error {
 	}
 }
 
-func (w *Worker) do(j *Job) (o Outcome) {
+func (w *worker) do(j *searchJob) (o outcome) {
 	ctx, cancel := context.WithTimeout(context.Background(), j.Limit)
 	defer cancel()
 	if j.Layer == layerProgress && j.Any {
@@ -105,9 +105,9 @@ func (w *Worker) do(j *Job) (o Outcome) {
 	switch j.Layer {
 	case layerKit:
 		for f := range coretest.Check(open) {
-			return Outcome{Kit: &f}
+			return outcome{Kit: &f}
 		}
-		return Outcome{}
+		return outcome{}
 	case layerStress:
 		return w.stressLong(ctx, j.Mutant, open)
 	case layerProgress:
@@ -115,7 +115,7 @@ func (w *Worker) do(j *Job) (o Outcome) {
 		if err != nil && ctx.Err() == nil {
 			return outcomeOf(err)
 		}
-		return Outcome{Progress: p, Late: err != nil}
+		return outcome{Progress: p, Late: err != nil}
 	}
 	if j.Any {
 		return anyProgram(ctx, j.Mutant)
@@ -139,12 +139,12 @@ func (w *Worker) do(j *Job) (o Outcome) {
 	return o
 }
 
-func search(ctx context.Context, open opener, p explore.Program, cfg sched.Config) Outcome {
+func search(ctx context.Context, open opener, p explore.Program, cfg sched.Config) outcome {
 	r, err := explore.Search(ctx, open, p, cfg)
 	if err != nil {
 		return outcomeOf(err)
 	}
-	return Outcome{Config: cfg, Stats: r.Stats, Lacks: r.Lacks, Violation: r.Violation, SkipsCatchUp: r.SkipsCatchUp}
+	return outcome{Config: cfg, Stats: r.Stats, Lacks: r.Lacks, Violation: r.Violation, SkipsCatchUp: r.SkipsCatchUp}
 }
 
 // highestCountedBound ends the deepening of a search that no time limit ends.
@@ -152,7 +152,7 @@ const highestCountedBound = 3
 
 // deepen searches a large program: for a quarter of the time in the hope to
 // complete it, then with a bound that grows.
-func deepen(ctx context.Context, open opener, j *Job) (o Outcome) {
+func deepen(ctx context.Context, open opener, j *searchJob) (o outcome) {
 	hope, cancel := context.WithTimeout(ctx, j.Limit/4)
 	o = search(hope, open, j.Program, sched.Config{MaxExecutions: j.Config.MaxExecutions})
 	cancel()

@@ -18,7 +18,7 @@ import (
 
 // translations returns the programs that a variant with only sessions gets in addition.
 func translations(t *testing.T) (programs []explore.Program) {
-	plan := Plan{Subjects: []Job{{Variant: "mine", SessionsOnly: true}, {Variant: "plain"}}, Programs: Programs()}
+	plan := plan{Subjects: []searchJob{{Variant: "mine", SessionsOnly: true}, {Variant: "plain"}}, Programs: Programs()}
 	written := len(plan.Jobs())
 	plan.Translate = true
 	seen, plain := map[string]bool{}, 0
@@ -39,16 +39,16 @@ func translations(t *testing.T) (programs []explore.Program) {
 }
 
 func TestJobsOfOneVariantDoNotDependOnTheOthers(t *testing.T) {
-	programs := func(subjects ...Job) (names []string) {
-		for _, j := range (&Plan{Subjects: subjects, Programs: Programs(), Translate: true}).Jobs() {
+	programs := func(subjects ...searchJob) (names []string) {
+		for _, j := range (&plan{Subjects: subjects, Programs: Programs(), Translate: true}).Jobs() {
 			if j.Variant == "mine" {
 				names = append(names, j.Program.Name)
 			}
 		}
 		return names
 	}
-	mine := Job{Variant: "mine", SessionsOnly: true}
-	alone, last := programs(mine), programs(Job{Variant: "plain"}, Job{Variant: "other", SessionsOnly: true}, mine)
+	mine := searchJob{Variant: "mine", SessionsOnly: true}
+	alone, last := programs(mine), programs(searchJob{Variant: "plain"}, searchJob{Variant: "other", SessionsOnly: true}, mine)
 	if len(alone) == 0 || !slices.Equal(alone, last) {
 		t.Errorf("it has %d programs alone, and %d after other variants", len(alone), len(last))
 	}
@@ -119,8 +119,8 @@ func shown(t *testing.T, open opener, p explore.Program) (text, page string) {
 	}
 	o.Violation.Minimise(t.Context(), open, o.Config)
 	var b strings.Builder
-	failures := Failures{Dir: t.TempDir(), Command: "xbench explore"}
-	job := Job{Variant: "mine", Program: p}
+	failures := failures{Dir: t.TempDir(), Command: "xbench explore"}
+	job := searchJob{Variant: "mine", Program: p}
 	failures.Add(&job, &o)
 	failures.Print(&b)
 	for _, row := range interleaving(&job, &o, "xbench explore").Rows() {

@@ -50,7 +50,7 @@ func (d *drawing) charts() (charts []*Chart) {
 func (d *drawing) labelModels(c *Chart) {
 	var shown []string
 	for _, v := range variantsOf(d.run) {
-		if strings.Contains(c.title, v) || slices.ContainsFunc(c.Series(), func(s Series) bool { return s.Name == v }) {
+		if strings.Contains(c.title, v) || slices.ContainsFunc(c.Series(), func(s series) bool { return s.Name == v }) {
 			shown = append(shown, v)
 		}
 	}

@@ -430,7 +430,7 @@ func TestTable(t *testing.T) {
 				t.Errorf("%s: %q under %q", c.Name, row, head)
 			}
 			for i, cell := range row {
-				if cell != "" && slices.ContainsFunc(c.Series(), func(s Series) bool { return s.Name == head[i] }) {
+				if cell != "" && slices.ContainsFunc(c.Series(), func(s series) bool { return s.Name == head[i] }) {
 					cells++
 				}
 			}

@@ -15,8 +15,8 @@ import (
 	"xidlab/internal/evidence"
 )
 
-// KindPredicted is the Kind of the charts of a prediction.
-const KindPredicted = "predicted"
+// kindPredicted is the Kind of the charts of a prediction.
+const kindPredicted = "predicted"
 
 // Predicted returns a chart for each workload of the prediction in f, or nothing if f holds no
 // prediction. onPage lists the variants of other charts on the same page, so that each keeps its
@@ -30,7 +30,7 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 	for _, curves := range p.Workloads() {
 		name := "predicted million " + curves[0].Unit + "s per second"
 		c := &Chart{
-			Name: KindPredicted + "-" + fileName(curves[0].Workload), Kind: KindPredicted, Workload: curves[0].Workload,
+			Name: kindPredicted + "-" + fileName(curves[0].Workload), Kind: kindPredicted, Workload: curves[0].Workload,
 			title:    curves[0].Workload + ": predicted throughput",
 			subtitle: "PREDICTED, not measured: million " + curves[0].Unit + "s per second; higher is better",
 			caption: []string{

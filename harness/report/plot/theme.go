@@ -57,7 +57,7 @@ func (t theme) declarations() string {
 // sets data-theme to "light" or "dark".
 //
 // The page and the charts share the variables --paper, --ink, --faint, --pale and --hairline.
-// --series-NAME is a variant's colour, and is set for the built-in variants; for others, see [Series].
+// --series-NAME is a variant's colour, and is set for the built-in variants; for others, see [series].
 // --label-NAME is the colour of its label (default --ink), and --hollow-NAME the fill of its hollow
 // markers (default --paper).
 func CSS() string {
@@ -88,20 +88,20 @@ func Hide(selector, variant string) string {
 		selector, id, id, id, selector, id)
 }
 
-// A Series describes one variant in a chart, for a page's legends and toggles.
-type Series struct {
+// A series describes one variant in a chart, for a page's legends and toggles.
+type series struct {
 	Name  string // the variant's label in the chart
 	ID    string // used in the names of its CSS variables and classes
 	Color string // a CSS value: the variant's colour variable, with its default colour as fallback
 }
 
-func seriesOf(name string, l look) Series {
+func seriesOf(name string, l look) series {
 	id := identifier(name)
-	return Series{name, id, fmt.Sprintf("var(--series-%s,var(--look-%d))", id, l.index)}
+	return series{name, id, fmt.Sprintf("var(--series-%s,var(--look-%d))", id, l.index)}
 }
 
-// Series returns the variants of the chart, in order.
-func (c *Chart) Series() (list []Series) {
+// series returns the variants of the chart, in order.
+func (c *Chart) Series() (list []series) {
 	for _, l := range firstLines(c.panels) {
 		list = append(list, seriesOf(l.name, l.look))
 	}

@@ -12,7 +12,7 @@ type audit struct {
 	statements  int
 	writes      int // statements that log_statement = mod logs too
 	withoutIDs  int
-	firstNoID   Position
+	firstNoID   position
 	consecutive bool // some transaction is known to have followed the one before it
 
 	timed   int // statements that were logged by their duration
@@ -21,7 +21,7 @@ type audit struct {
 
 func (a *audit) count(l *line, st *stmt) {
 	a.statements++
-	if len(st.writes) > 0 || st.note == Maintenance || l.failure != nil {
+	if len(st.writes) > 0 || st.note == maintenance || l.failure != nil {
 		a.writes++
 	}
 	if !l.showsVxid || !l.showsXid {
@@ -39,14 +39,14 @@ func (a *audit) duration(took time.Duration) {
 }
 
 func (a *audit) warn(ns notes) {
-	ns.add(NoXids, a.withoutIDs, a.firstNoID)
+	ns.add(noXids, a.withoutIDs, a.firstNoID)
 	// With virtual ids, a short log of writes is no sign of anything.
 	const many = 10
 	if a.writes == a.statements && a.timed == 0 && !a.consecutive && (a.withoutIDs > 0 || a.statements >= many) {
 		ns.explain(OnlyWrites, a.statements, "whole log")
 	}
 	if a.fastest >= time.Millisecond { // BEGIN takes some microseconds
-		ns.explain(OnlySlow, a.timed, fmt.Sprintf("the fastest took %v", a.fastest))
+		ns.explain(onlySlow, a.timed, fmt.Sprintf("the fastest took %v", a.fastest))
 	}
 }
 

@@ -42,7 +42,7 @@ type zones struct {
 
 type zone struct {
 	name   string
-	first  Position
+	first  position
 	offset time.Duration
 	known  bool
 }
@@ -50,7 +50,7 @@ type zone struct {
 var numericZone = regexp.MustCompile(`^([+-])(\d\d):?(\d\d)?$`)
 
 // number returns the index of a zone in list.
-func (zs *zones) number(name string, at Position) uint32 {
+func (zs *zones) number(name string, at position) uint32 {
 	if i, ok := zs.index[name]; ok {
 		return i
 	}
@@ -122,7 +122,7 @@ func (zs *zones) resolve(ns notes) {
 	for i := range zs.list {
 		if z := &zs.list[i]; !z.known {
 			z.offset = base.offset
-			ns.add(ZoneChange, 1, z.first)
+			ns.add(zoneChange, 1, z.first)
 		}
 	}
 }

@@ -92,7 +92,7 @@ func (f *recordFilter) fill() error {
 	}
 }
 
-func (s *csvSource) pos(column int) Position {
+func (s *csvSource) pos(column int) position {
 	return s.in.position(s.csv.FieldPos(column))
 }
 
@@ -140,9 +140,9 @@ func (s *csvSource) fields() ([]string, error) {
 	case first && n < fewestColumns && cut:
 		return nil, s.in.torn(fmt.Sprintf("the only line has %d columns and no newline", n))
 	case first && (n <= colMessage || !sessionID(fields[colSession]) && fields[colTime] != "log_time"):
-		return nil, &Error{start, fmt.Errorf("%w: the first line has %d columns and no session id; for a stderr log, give its log_line_prefix with -prefix", ErrForeign, n)}
+		return nil, &logError{start, fmt.Errorf("%w: the first line has %d columns and no session id; for a stderr log, give its log_line_prefix with -prefix", errForeign, n)}
 	case first && n < fewestColumns:
-		return nil, &Error{s.pos(n - 1), fmt.Errorf("%w: %d columns, but every version writes at least %d; import the file as the server wrote it", ErrVersion, n, fewestColumns)}
+		return nil, &logError{s.pos(n - 1), fmt.Errorf("%w: %d columns, but every version writes at least %d; import the file as the server wrote it", errVersion, n, fewestColumns)}
 	case cut:
 		return nil, s.in.torn("the last line has no newline")
 	case first:

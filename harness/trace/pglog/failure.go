@@ -167,7 +167,7 @@ func (s *session) whichFailed(l *line) int {
 		return st.verb != vBegin && st.verb != vSavepoint && st.verb != vRollback
 	})
 	if len(candidates) > 1 {
-		s.note(AmbiguousError)
+		s.note(ambiguousError)
 		// Guesses: constraints and conflicts fail writes; other errors are likelier in queries.
 		narrow(func(_ candidate, st *stmt) bool { return st.verb == vQuery })
 		narrow(func(_ candidate, st *stmt) bool { return len(st.writes) > 0 == (e.failure.progress == wrote) })

@@ -76,7 +76,7 @@ func (im *importer) orderFiles() (shift func(seq int) int, err error) {
 	shifts, next := map[*logFile]int{}, 0
 	for i, f := range byTime {
 		shifts[f], next = next-f.from, next+f.to-f.from
-		im.notes.add(SharedLines, f.shared, Position{f.name, 1, 1})
+		im.notes.add(sharedLines, f.shared, position{f.name, 1, 1})
 		for _, later := range byTime[i+1:] {
 			if im.utc(later.first) > im.utc(f.last)+time.Second {
 				break
@@ -84,7 +84,7 @@ func (im *importer) orderFiles() (shift func(seq int) int, err error) {
 			if n := im.sharedRecords(f, later); n > 0 {
 				later.shared = max(later.shared, n)
 			} else if im.overlap(f, later) {
-				return nil, &Error{Position{later.name, later.first.line, 1}, fmt.Errorf("%w log: %s has the same sessions at the same time; was a file given twice, or one log in two formats? Import one of them, or delete the lines that both have", ErrDamaged, f.name)}
+				return nil, &logError{position{later.name, later.first.line, 1}, fmt.Errorf("%w log: %s has the same sessions at the same time; was a file given twice, or one log in two formats? Import one of them, or delete the lines that both have", errDamaged, f.name)}
 			}
 		}
 	}

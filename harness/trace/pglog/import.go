@@ -24,9 +24,9 @@ import (
 const (
 	// DefaultMaxRecord is the default of [Options].MaxRecord.
 	DefaultMaxRecord = 128 << 20
-	// MaxNesting limits the depth of parentheses in a statement. The server's parser
+	// maxNesting limits the depth of parentheses in a statement. The server's parser
 	// stops at 10,000.
-	MaxNesting = 100_000
+	maxNesting = 100_000
 )
 
 // Options say how to read logs. The zero value is valid.
@@ -53,13 +53,13 @@ type Order string
 
 // The values of [Options].Order.
 const (
-	OldestFirst Order = "oldest-first"
-	NewestFirst Order = "newest-first"
+	oldestFirst Order = "oldest-first"
+	newestFirst Order = "newest-first"
 )
 
 // Import reads log files and converts them to one trace. It recognises the format and the
 // compression of each. Files of one server may come in any order; a session may continue from one
-// file to the next. An error in a file's content is returned as an [Error]. Only the trace is
+// file to the next. An error in a file's content is returned as an [logError]. Only the trace is
 // held in memory. A long log passes through a temporary file in [os.TempDir], or through memory if
 // that file cannot be written. The trace has a number in place of the value of each key, as in "id=#3".
 func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
@@ -85,7 +85,7 @@ func (im *importer) importFiles(o Options, files []string) (t *trace.Trace, repo
 	im.store.Fits = im.fitsUnwritten
 	var known bool
 	if im.direction, known = directions[o.Order]; !known {
-		return nil, nil, fmt.Errorf("unknown order %q: give %s or %s", o.Order, OldestFirst, NewestFirst)
+		return nil, nil, fmt.Errorf("unknown order %q: give %s or %s", o.Order, oldestFirst, newestFirst)
 	}
 	if o.Prefix != "" {
 		if im.prefixes, err = givenPrefixes(o.Prefix); err != nil {
@@ -125,7 +125,7 @@ type importer struct {
 	zones     zones
 	databases []string // by number; 0 is unknown
 	database  map[string]uint32
-	labelled  Position // of the first message that may be a translated statement
+	labelled  position // of the first message that may be a translated statement
 	seq       int
 
 	firstServer string
@@ -169,13 +169,13 @@ func (im *importer) read(name string, r io.Reader) error {
 	text, err := textfile.NewReader(meteredReader{r, &meter{progress: im.progress, stage: "reading " + name, total: sizeOf(r)}})
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		codec, _, _ := strings.Cut(err.Error(), ":")
-		err = fmt.Errorf("%s: %w; copy the log again", codec, ErrTruncated)
+		err = fmt.Errorf("%s: %w; copy the log again", codec, errTruncated)
 	}
 	if err != nil {
-		return &Error{Position{name, 1, 1}, err}
+		return &logError{position{name, 1, 1}, err}
 	}
 	defer text.Close()
-	im.report.Files++
+	im.report.files++
 	in, err := im.unwrap(newInput(name, text, im.maxRecord))
 	if err != nil {
 		return err
@@ -212,9 +212,9 @@ func (im *importer) add(e *entry, file *logFile) error {
 		return err
 	}
 	if translated(e) {
-		return &Error{e.pos, ErrTranslated}
+		return &logError{e.pos, errTranslated}
 	}
-	im.report.Records++
+	im.report.records++
 	hash := e.hash()
 	im.hashes.Append(hash[:])
 	r.seq, r.zone = im.seq, im.zones.number(clock.zone, e.pos)
@@ -225,11 +225,11 @@ func (im *importer) add(e *entry, file *logFile) error {
 	switch {
 	case e.severity == "LOG" && e.context == "" && hasAnyPrefix(e.message, restarts):
 		if im.restarts = append(im.restarts, r); hasAnyPrefix(e.message, crashes) {
-			im.notes.add(Crash, 1, r.pos)
+			im.notes.add(crash, 1, r.pos)
 		}
 		fallthrough
 	case e.backend != "" && e.backend != "client backend" && e.backend != "not initialized" && e.backend != "walsender":
-		im.notes.add(OtherBackend, 1, r.pos)
+		im.notes.add(otherBackend, 1, r.pos)
 		return nil
 	}
 	r.process = im.processes.number(cmp.Or(e.session, e.pid) + im.serverSuffix(e.server))
@@ -267,7 +267,7 @@ func (im *importer) timeStatement(r *record, coarse bool) {
 	tick := time.Millisecond
 	if coarse {
 		tick = time.Second
-		im.notes.add(CoarseTimes, 1, r.pos)
+		im.notes.add(coarseTimes, 1, r.pos)
 	}
 	r.took = min(r.took.Truncate(tick), r.at)
 }
@@ -303,15 +303,15 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	switch {
 	case slices.ContainsFunc(im.files, func(f *logFile) bool { return f.hasStatements }):
 	case im.labelled.File != "":
-		return nil, nil, &Error{im.labelled, fmt.Errorf("no statements in English: %w", ErrTranslated)}
+		return nil, nil, &logError{im.labelled, fmt.Errorf("no statements in English: %w", errTranslated)}
 	default:
-		return nil, nil, fmt.Errorf("%d records: %w", im.report.Records, ErrNoStatements)
+		return nil, nil, fmt.Errorf("%d records: %w", im.report.records, errNoStatements)
 	}
 	connections, err := im.connections()
 	if err != nil {
 		return nil, nil, err
 	}
-	im.report.Sessions, im.processes, im.prepared, im.nPrepared = connections.n, nameTable{}, nil, 0
+	im.report.sessions, im.processes, im.prepared, im.nPrepared = connections.n, nameTable{}, nil, 0
 	end, err := im.runSessions(connections)
 	if err != nil {
 		return nil, nil, err
@@ -331,11 +331,11 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	if err := t.Validate(); err != nil {
 		return nil, nil, fmt.Errorf("produced an invalid trace, please report this: %w", err)
 	}
-	im.notes.add(SerializableReplay, tally.Of(t).ByIsolation[trace.Serializable], Position{})
+	im.notes.add(serializableReplay, tally.Of(t).ByIsolation[trace.Serializable], position{})
 	im.audit.warn(im.notes)
 	im.warnOfServers()
 	xids.warn(im.notes, mostConcurrent(t.Ops, len(t.Sessions)))
-	im.report.Statements, im.report.Notes = im.audit.statements, im.notes.sorted()
+	im.report.statements, im.report.Notes = im.audit.statements, im.notes.sorted()
 	report := im.report // a pointer into the importer would keep its memory
 	return t, &report, nil
 }
@@ -374,7 +374,7 @@ func (im *importer) runSessions(all *connections) (end time.Duration, err error)
 		}
 	}
 	for _, s := range open {
-		s.now, s.seq, s.pos = end, im.seq, Position{}
+		s.now, s.seq, s.pos = end, im.seq, position{}
 		s.note(OpenAtEnd)
 		s.end(trace.Rollback)
 	}
@@ -390,10 +390,10 @@ func (im *importer) addSession(name string) *opList {
 // severalDatabases reports whether the statements name tables of more than one database.
 func (im *importer) severalDatabases(all *connections) bool {
 	if all.n > 1 {
-		im.notes.add(NoDatabase, all.noDatabase.Count, all.noDatabase.First)
+		im.notes.add(NoDatabase, all.noDatabase.Count, all.noDatabase.first)
 	}
 	if len(all.databases) > 1 {
-		im.notes.explain(Databases, len(all.databases), format.First(slices.Sorted(maps.Keys(all.databases)), 5))
+		im.notes.explain(databases, len(all.databases), format.First(slices.Sorted(maps.Keys(all.databases)), 5))
 	}
 	return len(all.databases) > 1
 }

@@ -64,10 +64,10 @@ func TestRecordedLog(t *testing.T) {
 	if got := tally.Of(tr); got != want {
 		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
-	if report.Files != 1 || report.Records != 12436 || report.Statements != 12386 || report.Sessions != 20 {
+	if report.files != 1 || report.records != 12436 || report.statements != 12386 || report.sessions != 20 {
 		t.Errorf("report: %+v", report)
 	}
-	if len(report.Notes) != 1 || report.Count(SerializableReplay) != 277 {
+	if len(report.Notes) != 1 || report.Count(serializableReplay) != 277 {
 		t.Errorf("notes: %v", report.Notes)
 	}
 	keys := 0
@@ -129,7 +129,7 @@ func TestFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !reflect.DeepEqual(got, want) || report.Files != 2 {
+	if !reflect.DeepEqual(got, want) || report.files != 2 {
 		t.Error("the log in two files differs from the log in one")
 	}
 	swapped, _, err := importValues(Options{}, b, a)
@@ -139,7 +139,7 @@ func TestFiles(t *testing.T) {
 	if tally.Of(swapped) != tally.Of(want) {
 		t.Errorf("the order of files matters: %+v", tally.Of(swapped))
 	}
-	if _, _, err := (Options{}).Import(a, b, a); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "was a file given twice?") {
+	if _, _, err := (Options{}).Import(a, b, a); !errors.Is(err, errDamaged) || !strings.Contains(err.Error(), "was a file given twice?") {
 		t.Errorf("a file given twice: %v", err)
 	}
 	if _, _, err := (Options{}).Import(filepath.Join(dir, "none.csv")); !errors.Is(err, os.ErrNotExist) {
@@ -267,7 +267,7 @@ func TestFormat(t *testing.T) {
 			0.007 begin read committed
 			0.007 snapshot
 			0.007 commit`,
-			map[Kind]int{SerializableReplay: 1},
+			map[Kind]int{serializableReplay: 1},
 		},
 		{
 			"a single-row autocommit insert is AllocateCommitted; other autocommit writes are transactions",
@@ -334,7 +334,7 @@ func TestFormat(t *testing.T) {
 			0.005 begin read committed
 			0.005 snapshot
 			0.005 commit`,
-			map[Kind]int{Refused: 1},
+			map[Kind]int{refused: 1},
 		},
 		{
 			"an error at COMMIT ends the transaction",
@@ -353,7 +353,7 @@ func TestFormat(t *testing.T) {
 			0.005 begin read committed
 			0.005 snapshot
 			0.005 commit`,
-			map[Kind]int{SerializableReplay: 1},
+			map[Kind]int{serializableReplay: 1},
 		},
 		{
 			"savepoints draw their own xids, are released, and are rolled back to",
@@ -497,7 +497,7 @@ func TestFormat(t *testing.T) {
 			0.004 snapshot
 			0.004 read u
 			0.004 commit`,
-			map[Kind]int{Cursor: 1, ServerMessage: 1},
+			map[Kind]int{cursor: 1, serverMessage: 1},
 		},
 		{
 			"an error in a pipeline rolls back what its transaction did",
@@ -549,7 +549,7 @@ func TestFormat(t *testing.T) {
 			0.003 snapshot
 			0.003 write t
 			0.004 commit`,
-			map[Kind]int{EmptyWrite: 1, UnseenWrite: 1},
+			map[Kind]int{emptyWrite: 1, unseenWrite: 1},
 		},
 		{
 			"sessions end in the middle of a transaction: by their log, or with it",
@@ -579,7 +579,7 @@ func TestFormat(t *testing.T) {
 			0.009 write t
 			0.009 rollback
 			0.009 rollback`,
-			map[Kind]int{OpenAtDisconnect: 3, OpenAtEnd: 1},
+			map[Kind]int{openAtDisconnect: 3, OpenAtEnd: 1},
 		},
 		{
 			"the log begins inside transactions",
@@ -592,7 +592,7 @@ func TestFormat(t *testing.T) {
 			0 draw 0
 			0 snapshot
 			0.001 commit`,
-			map[Kind]int{AlreadyOpen: 2, LateStart: 2, UnseenWrite: 1},
+			map[Kind]int{AlreadyOpen: 2, LateStart: 2, unseenWrite: 1},
 		},
 		{
 			"what is missing from the log shows in the command tag and the line numbers",
@@ -606,7 +606,7 @@ func TestFormat(t *testing.T) {
 			0.001 rollback
 			0.001 begin read committed
 			0.002 rollback`,
-			map[Kind]int{EndUnseen: 1, MissingError: 1, MissingLines: 2, StrayEnd: 1},
+			map[Kind]int{EndUnseen: 1, MissingError: 1, MissingLines: 2, strayEnd: 1},
 		},
 		{
 			"lines are ordered by session_line_num, whatever their place and their clock",
@@ -616,7 +616,7 @@ func TestFormat(t *testing.T) {
 			},
 			`0 begin read committed
 			0 commit`,
-			map[Kind]int{ClockBack: 1},
+			map[Kind]int{clockBack: 1},
 		},
 		{
 			"everything else is counted",
@@ -653,9 +653,9 @@ func TestFormat(t *testing.T) {
 			0 snapshot
 			0 commit`,
 			map[Kind]int{
-				ServerMessage: 2, NoEffect: 1, NotUnderstood: 1, Maintenance: 1, OpaqueBody: 1, Definition: 1,
-				EmptyStatement: 1, TwoPhase: 2, NestedBegin: 1, UnknownSavepoint: 1, ErrorElsewhere: 1,
-				OtherBackend: 1, OnlySlow: 1,
+				serverMessage: 2, noEffect: 1, NotUnderstood: 1, maintenance: 1, opaqueBody: 1, definition: 1,
+				emptyStatement: 1, TwoPhase: 2, nestedBegin: 1, UnknownSavepoint: 1, ErrorElsewhere: 1,
+				otherBackend: 1, onlySlow: 1,
 			},
 		},
 	} {
@@ -705,24 +705,24 @@ func TestBadFiles(t *testing.T) {
 		kind       error
 		want       string
 	}{
-		{"cut off in a quoted field", good[:strings.Index(good, "a,b")], ErrTruncated, "f.csv:2:5: the record that starts at line 1 is not complete: the file is truncated; copy the log again, or delete its last line"},
-		{"cut off in another field", good[:len(good)-12], ErrTruncated, "f.csv:3:"},
-		{"cut off before its end of line", good[:len(good)-1], ErrTruncated, "the last line has no newline"},
-		{"cut off in the first line", good[:30], ErrTruncated, "f.csv:1:31: the only line has 3 columns"},
-		{"gzip, cut off in its header", zipped[:5], ErrTruncated, "f.csv:1:1: gzip: the file is truncated"},
-		{"gzip, cut off", zipped[:len(zipped)-9], ErrTruncated, "f.csv:"},
-		{"gzip, cut off in its checksum", zipped[:len(zipped)-3], ErrTruncated, "f.csv:4:1: reading: the file is truncated"},
+		{"cut off in a quoted field", good[:strings.Index(good, "a,b")], errTruncated, "f.csv:2:5: the record that starts at line 1 is not complete: the file is truncated; copy the log again, or delete its last line"},
+		{"cut off in another field", good[:len(good)-12], errTruncated, "f.csv:3:"},
+		{"cut off before its end of line", good[:len(good)-1], errTruncated, "the last line has no newline"},
+		{"cut off in the first line", good[:30], errTruncated, "f.csv:1:31: the only line has 3 columns"},
+		{"gzip, cut off in its header", zipped[:5], errTruncated, "f.csv:1:1: gzip: the file is truncated"},
+		{"gzip, cut off", zipped[:len(zipped)-9], errTruncated, "f.csv:"},
+		{"gzip, cut off in its checksum", zipped[:len(zipped)-3], errTruncated, "f.csv:4:1: reading: the file is truncated"},
 		{"gzip, damaged", zipped[:len(zipped)-8] + "12345678", gzip.ErrChecksum, "f.csv:4:1: reading: gzip: invalid checksum"},
-		{"too few columns", logOf(21, row{msg: "statement: select 1"}), ErrVersion, "f.csv:1:125: csvlog of an unsupported version of PostgreSQL: 21 columns, but every version writes at least 22"},
-		{"a foreign csv", "a,b\n1,2\n", ErrForeign, "f.csv:1:1: not a PostgreSQL csvlog"},
-		{"a foreign text", "He said \"no\" to\nme\n", ErrForeign, "f.csv:1:1: not a PostgreSQL csvlog"},
-		{"a line of another length", good + "x,y\n", ErrDamaged, "f.csv:4:3: damaged csvlog: 2 columns, the first line has 26"},
-		{"a bare quote", strings.Replace(good, "select 2", "select \"2", 1) + good, ErrDamaged, "f.csv:3:"},
-		{"no time", strings.Replace(good, "select 2", "", 1) + strings.Replace(good, "2023-", "", 1), ErrDamaged, "f.csv:4:1: damaged csvlog: invalid time"},
-		{"no number", strings.Replace(good, ",1.a,2,", ",1.a,two,", 1), ErrDamaged, "f.csv:3:"},
-		{"no session", strings.Replace(good, ",1.a,2,", ",hello,2,", 1), ErrDamaged, "invalid session"},
-		{"no statements", logOf(26, row{msg: "listening"}), ErrNoStatements, "log_statement = all"},
-		{"nothing", "", ErrNoStatements, "0 records"},
+		{"too few columns", logOf(21, row{msg: "statement: select 1"}), errVersion, "f.csv:1:125: csvlog of an unsupported version of PostgreSQL: 21 columns, but every version writes at least 22"},
+		{"a foreign csv", "a,b\n1,2\n", errForeign, "f.csv:1:1: not a PostgreSQL csvlog"},
+		{"a foreign text", "He said \"no\" to\nme\n", errForeign, "f.csv:1:1: not a PostgreSQL csvlog"},
+		{"a line of another length", good + "x,y\n", errDamaged, "f.csv:4:3: damaged csvlog: 2 columns, the first line has 26"},
+		{"a bare quote", strings.Replace(good, "select 2", "select \"2", 1) + good, errDamaged, "f.csv:3:"},
+		{"no time", strings.Replace(good, "select 2", "", 1) + strings.Replace(good, "2023-", "", 1), errDamaged, "f.csv:4:1: damaged csvlog: invalid time"},
+		{"no number", strings.Replace(good, ",1.a,2,", ",1.a,two,", 1), errDamaged, "f.csv:3:"},
+		{"no session", strings.Replace(good, ",1.a,2,", ",hello,2,", 1), errDamaged, "invalid session"},
+		{"no statements", logOf(26, row{msg: "listening"}), errNoStatements, "log_statement = all"},
+		{"nothing", "", errNoStatements, "0 records"},
 	} {
 		_, _, err := importText("f.csv", c.text)
 		if !errors.Is(err, c.kind) || !strings.Contains(err.Error(), c.want) {
@@ -753,7 +753,7 @@ func TestByteOrderMark(t *testing.T) {
 	if _, _, err := importText("f.csv", marked[:len(byteOrderMark)+30]); err == nil || err.Error() != plain.Error() {
 		t.Errorf("got %v, want %v", err, plain)
 	}
-	if _, _, err := importText("f.csv", byteOrderMark); !errors.Is(err, ErrNoStatements) {
+	if _, _, err := importText("f.csv", byteOrderMark); !errors.Is(err, errNoStatements) {
 		t.Errorf("nothing behind it: %v", err)
 	}
 }
@@ -768,7 +768,7 @@ func TestReport(t *testing.T) {
 	}
 	var b strings.Builder
 	n, err := report.WriteTo(&b)
-	want := "1 files, 3 records, 3 statements, 1 sessions\n      2 " + string(NoEffect) + " (first: f.csv:2:1)\n"
+	want := "1 files, 3 records, 3 statements, 1 sessions\n      2 " + string(noEffect) + " (first: f.csv:2:1)\n"
 	if b.String() != want || n != int64(len(want)) || err != nil {
 		t.Errorf("%d, %v: %q, want %q", n, err, b.String(), want)
 	}
@@ -796,7 +796,7 @@ func FuzzImport(f *testing.F) {
 			}
 			return
 		}
-		if report.Records == 0 {
+		if report.records == 0 {
 			t.Error("a trace of no records")
 		}
 		got, err := trace.Decode("fuzz", tr.Encode())

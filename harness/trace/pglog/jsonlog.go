@@ -35,7 +35,7 @@ type jsonRecord struct {
 }
 
 func (s *jsonSource) next() (entry, error) {
-	var pos Position
+	var pos position
 	for s.line = s.line[:0]; len(bytes.TrimSpace(s.line)) == 0; {
 		pos = s.in.nextLine()
 		s.in.beginRecord()
@@ -56,7 +56,7 @@ func (s *jsonSource) next() (entry, error) {
 	case err != nil && s.in.last != '\n' && s.in.exhausted():
 		return entry{}, s.in.torn("the last line is not complete")
 	case !complete && s.entries == 1:
-		return entry{}, &Error{pos, fmt.Errorf("%w: the first line is not a JSON object with session_id and error_severity; %s", ErrForeign, otherServiceRemedy)}
+		return entry{}, &logError{pos, fmt.Errorf("%w: the first line is not a JSON object with session_id and error_severity; %s", errForeign, otherServiceRemedy)}
 	case err != nil:
 		return entry{}, damaged(pos, jsonlog, "invalid JSON, or a field of the wrong type")
 	case !complete:

@@ -37,7 +37,7 @@ func (t token) name() bool { return t.kind == word || t.kind == ident }
 // (standard_conforming_strings).
 type splitter struct {
 	lexer
-	tooDeep bool // the text nests deeper than MaxNesting
+	tooDeep bool // the text nests deeper than maxNesting
 }
 
 // statement returns the next statement that is not empty, or "". Text that ends
@@ -58,7 +58,7 @@ func (sp *splitter) statement() string {
 			start, end = sp.i, sp.i
 			continue
 		case t.is("("):
-			if parens++; parens > MaxNesting {
+			if parens++; parens > maxNesting {
 				sp.tooDeep = true
 				return ""
 			}

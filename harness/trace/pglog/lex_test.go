@@ -170,7 +170,7 @@ func TestUnderstand(t *testing.T) {
 			got = append(got, "single")
 		}
 		if st.note != "" {
-			got = append(got, map[Kind]string{Definition: "DDL", PartlyUnderstood: "partly"}[st.note])
+			got = append(got, map[Kind]string{definition: "DDL", PartlyUnderstood: "partly"}[st.note])
 		}
 		if s := strings.Join(got, " "); s != c.want || st.verb != vQuery {
 			t.Errorf("%q: got %q (verb %d, note %q), want %q", c.sql, s, st.verb, st.note, c.want)

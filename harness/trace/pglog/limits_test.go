@@ -38,15 +38,15 @@ func TestEndlessInputIsRefused(t *testing.T) {
 		start, text string
 		kind        error
 	}{
-		{starts[csvlog], "x", ErrLimit}, {starts[csvlog], "\n", ErrLimit}, {starts[csvlog] + `"`, ",", ErrDamaged},
-		{starts[jsonlog], "x", ErrLimit},
-		{starts[stderrLog], "x", ErrLimit}, {starts[stderrLog], "\n\tx", ErrLimit}, {starts[stderrLog], "\x00", ErrForeign},
-		{"db-1  | " + starts[stderrLog], "x", ErrLimit}, {`[{"textPayload":"`, "x", ErrLimit}, {"timestamp,message\n1,", "x", ErrLimit},
-		{"", "\x00", ErrForeign}, {"", "x", ErrForeign}, {"", "\n", ErrForeign},
+		{starts[csvlog], "x", errLimit}, {starts[csvlog], "\n", errLimit}, {starts[csvlog] + `"`, ",", errDamaged},
+		{starts[jsonlog], "x", errLimit},
+		{starts[stderrLog], "x", errLimit}, {starts[stderrLog], "\n\tx", errLimit}, {starts[stderrLog], "\x00", errForeign},
+		{"db-1  | " + starts[stderrLog], "x", errLimit}, {`[{"textPayload":"`, "x", errLimit}, {"timestamp,message\n1,", "x", errLimit},
+		{"", "\x00", errForeign}, {"", "x", errForeign}, {"", "\n", errForeign},
 	} {
 		rest := &endless{text: c.text}
 		_, _, err := Options{MaxRecord: limit, Stdin: io.MultiReader(strings.NewReader(c.start), rest)}.Import("-")
-		if !errors.Is(err, c.kind) || c.kind == ErrLimit && !strings.Contains(err.Error(), "limit of 1 MiB") || rest.n > 2*limit {
+		if !errors.Is(err, c.kind) || c.kind == errLimit && !strings.Contains(err.Error(), "limit of 1 MiB") || rest.n > 2*limit {
 			t.Errorf("%q and %q: after %d bytes: %v", c.start, c.text, rest.n, err)
 		}
 	}
@@ -55,7 +55,7 @@ func TestEndlessInputIsRefused(t *testing.T) {
 func TestLimitsAreExact(t *testing.T) {
 	for f, start := range starts {
 		record := start + "select 1" + ends[f]
-		for limit, want := range map[int]error{len(record): nil, len(record) - 1: ErrLimit} {
+		for limit, want := range map[int]error{len(record): nil, len(record) - 1: errLimit} {
 			if _, err := importWith(Options{MaxRecord: int64(limit)}, record+record); !errors.Is(err, want) {
 				t.Errorf("%s, limit %d: %v", f, limit, err)
 			}
@@ -64,10 +64,10 @@ func TestLimitsAreExact(t *testing.T) {
 	nested := func(depth int) (string, error) {
 		return importWith(Options{}, starts[stderrLog]+"select * from t where "+strings.Repeat("(", depth)+"a = 1"+strings.Repeat(")", depth)+"\n")
 	}
-	if got, err := nested(MaxNesting); err != nil || !strings.Contains(got, "read t[a=1]") {
+	if got, err := nested(maxNesting); err != nil || !strings.Contains(got, "read t[a=1]") {
 		t.Errorf("%v\n%s", err, got)
 	}
-	if _, err := nested(MaxNesting + 1); !errors.Is(err, ErrLimit) || !strings.Contains(err.Error(), "100000") {
+	if _, err := nested(maxNesting + 1); !errors.Is(err, errLimit) || !strings.Contains(err.Error(), "100000") {
 		t.Error(err)
 	}
 }
@@ -100,7 +100,7 @@ func TestMemoryOfLongStatements(t *testing.T) {
 func TestPartsOfAMessageAreLimited(t *testing.T) {
 	defer func(old int) { mostParts = old }(mostParts)
 	mostParts = 2
-	if _, err := importWith(Options{}, starts[stderrLog]+"end; end; end\n"); !errors.Is(err, ErrLimit) {
+	if _, err := importWith(Options{}, starts[stderrLog]+"end; end; end\n"); !errors.Is(err, errLimit) {
 		t.Errorf("three statements: %v", err)
 	}
 	for _, sql := range []string{"select from a, b, c", "select from (select), (select), (select)"} {

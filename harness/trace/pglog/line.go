@@ -78,7 +78,7 @@ func (s *session) runFirst(n int, recs []record) {
 		}
 		s.seq, s.pos = r.seq, r.pos
 		if r.at < s.latest {
-			s.note(ClockBack)
+			s.note(clockBack)
 		}
 		s.latest = max(s.latest, r.at)
 		s.now = max(s.now, r.at-r.took)
@@ -102,7 +102,7 @@ func (s *session) runFirst(n int, recs []record) {
 
 func (s *session) disconnect() {
 	if s.open {
-		s.note(OpenAtDisconnect)
+		s.note(openAtDisconnect)
 	}
 	s.closeBlock(trace.Rollback)
 	s.continues = false
@@ -284,7 +284,7 @@ func (s *session) interpret(l *line) {
 	}
 	if first := run[0]; s.failed && !first.ends() && first.verb != vRollbackTo {
 		s.im.audit.count(l, first)
-		s.note(Refused)
+		s.note(refused)
 		return
 	}
 	lastFrom, inBlock := 0, s.block // where the last transaction of the line starts
@@ -317,7 +317,7 @@ func (s *session) interpret(l *line) {
 		evident := known && k >= lastFrom
 		switch {
 		case s.failed && !st.ends() && st.verb != vRollbackTo:
-			s.note(Refused)
+			s.note(refused)
 		case k == failing:
 			s.failAt(st, l.failed)
 		case st.verb != vQuery:
@@ -328,7 +328,7 @@ func (s *session) interpret(l *line) {
 		default:
 			empty := evident && xid == 0
 			if empty && len(st.writes) > 0 {
-				s.note(EmptyWrite)
+				s.note(emptyWrite)
 			}
 			if st.calls && !evident {
 				s.note(FunctionCall)
@@ -357,7 +357,7 @@ func (s *session) finishLine(l *line, xid uint64) {
 		}
 		return
 	}
-	if st := l.stmts[len(l.stmts)-1]; st.note == Maintenance || st.note == NotUnderstood || st.tag == "ANALYZE" {
+	if st := l.stmts[len(l.stmts)-1]; st.note == maintenance || st.note == NotUnderstood || st.tag == "ANALYZE" {
 		s.local = 0 // it may have run any number of transactions
 	}
 	implicit := !s.block && !s.continues
@@ -422,7 +422,7 @@ func (s *session) routineCommits(l *line) uint32 {
 		return 0
 	}
 	replayed := min(n, most)
-	s.im.notes.add(RoutineCommit, int(replayed), s.pos)
+	s.im.notes.add(routineCommit, int(replayed), s.pos)
 	s.im.notes.add(UnloggedTransactions, int(n-replayed), s.pos)
 	for range replayed {
 		s.query(&stmt{}, false)

@@ -15,7 +15,7 @@ const storeMemory = 8 << 20
 // needs more than maxMemory.
 func (im *importer) checkLimits() error {
 	if im.maxMemory > 0 && im.memoryNeeded() > im.maxMemory {
-		return fmt.Errorf("the memory for the trace %w of %d MiB; import a shorter part of the log, or allow more memory", ErrLimit, im.maxMemory>>20)
+		return fmt.Errorf("the memory for the trace %w of %d MiB; import a shorter part of the log, or allow more memory", errLimit, im.maxMemory>>20)
 	}
 	return im.store.Err()
 }

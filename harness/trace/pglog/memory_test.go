@@ -68,7 +68,7 @@ func TestMemoryDoesNotFollowTheLog(t *testing.T) {
 		knownPrefixes()
 		before, watch := liveHeap(), &heapWatch{}
 		_, report, err := newImporter(32<<10).importFiles(Options{Stdin: log, Progress: watch}, []string{"-"})
-		if err != nil || report.Records != n || watch.stage != "building the trace" {
+		if err != nil || report.records != n || watch.stage != "building the trace" {
 			t.Fatal(c, report, err, watch.stage)
 		}
 		runtime.KeepAlive(log)
@@ -113,7 +113,7 @@ func TestUnusableTemporaryFolder(t *testing.T) {
 			_, _, err = newImporter(memory).importFiles(limited, []string{"-"})
 			if errors.Is(err, spill.ErrFile) && !strings.Contains(err.Error(), "copy the log") {
 				refused++
-			} else if !errors.Is(err, ErrLimit) {
+			} else if !errors.Is(err, errLimit) {
 				t.Errorf("%d bytes: a wrong cause: %v", memory, err)
 			}
 		}
@@ -126,10 +126,10 @@ func TestUnusableTemporaryFolder(t *testing.T) {
 func TestMaxMemory(t *testing.T) {
 	const n, limit = 100, 20 << 10
 	for sql, want := range map[string]error{
-		"prepare p# as select 1": ErrLimit,
+		"prepare p# as select 1": errLimit,
 		"select 1":               nil,
-		"select 1; select 2; select 3; select 4; select 5; select 6; select 7": ErrLimit,
-		"select * from t where id = '#" + strings.Repeat("k", limit/n) + "'":   ErrLimit,
+		"select 1; select 2; select 3; select 4; select 5; select 6; select 7": errLimit,
+		"select * from t where id = '#" + strings.Repeat("k", limit/n) + "'":   errLimit,
 	} {
 		log := generated("2026-03-01 10:00:00.000 UTC [1] LOG:  statement: SQL", n, func(int) string { return sql })
 		if _, _, err := (Options{Stdin: log, MaxMemory: limit}).Import("-"); !errors.Is(err, want) || err != nil && !strings.Contains(err.Error(), "memory") {
@@ -138,7 +138,7 @@ func TestMaxMemory(t *testing.T) {
 	}
 	// Processes count while the log is still being read.
 	log := io.MultiReader(generated("2026-03-01 10:00:00.000 UTC [#] LOG:  SQL", 4*n, func(int) string { return "x" }), strings.NewReader("\x00"))
-	if _, _, err := (Options{Stdin: log, MaxMemory: limit}).Import("-"); !errors.Is(err, ErrLimit) {
+	if _, _, err := (Options{Stdin: log, MaxMemory: limit}).Import("-"); !errors.Is(err, errLimit) {
 		t.Error(err)
 	}
 }
@@ -148,7 +148,7 @@ func TestEventsOfSeveralLinesAreLimited(t *testing.T) {
 		"db-1  | " + starts[stderrLog] + strings.Repeat("\n"+starts[stderrLog], 100) + "\n",
 		"Mar  1 10:00:00 db cron[1]: x\n" + strings.Repeat(" 0123456789\n", 100) + "Mar  1 10:00:00 db postgres[1]: LOG:  statement: select 1\n",
 	} {
-		if _, err := importWith(Options{MaxRecord: 1000}, log); !errors.Is(err, ErrLimit) {
+		if _, err := importWith(Options{MaxRecord: 1000}, log); !errors.Is(err, errLimit) {
 			t.Errorf("%.40s: %v", log, err)
 		}
 	}

@@ -35,7 +35,7 @@ func importOrdered(t *testing.T, order Order, lines []string) (right bool, guess
 	if err != nil {
 		t.Fatal(err)
 	}
-	return totals(tr) == "1/0/1" && len(tr.Sessions) == 1, report.Count(UnknownOrder)
+	return totals(tr) == "1/0/1" && len(tr.Sessions) == 1, report.Count(unknownOrder)
 }
 
 const (
@@ -80,8 +80,8 @@ func TestUnclearDirectionIsReported(t *testing.T) {
 	}{
 		"no evidence":             {"", tied, true, 3},
 		"no evidence, reversed":   {"", reversed(tied), false, 3},
-		"given":                   {OldestFirst, tied, true, 0},
-		"given, reversed":         {NewestFirst, reversed(tied), true, 0},
+		"given":                   {oldestFirst, tied, true, 0},
+		"given, reversed":         {newestFirst, reversed(tied), true, 0},
 		"a weak majority":         {"", slices.Concat(tied, other("1232")), true, 3},
 		"line numbers over times": {"", slices.Concat(numbered[2:], numbered[:2]), true, 2},
 		"a source disagrees":      {"", slices.Concat(reversed(timed), other("12345")), false, 2},
@@ -95,10 +95,10 @@ func TestUnclearDirectionIsReported(t *testing.T) {
 
 func TestOrderOfPlainLogs(t *testing.T) {
 	backwards := strings.Join(reversed(exported("2026-03-01 10:00:00 UTC "+numberedLine)), "")
-	if _, report, err := importText("f", backwards); err != nil || report.Count(Disorder) != 3 {
+	if _, report, err := importText("f", backwards); err != nil || report.Count(disorder) != 3 {
 		t.Error(report, err)
 	}
-	for order, want := range map[Order]string{NewestFirst: "reverse the file", "up": "give oldest-first or newest-first"} {
+	for order, want := range map[Order]string{newestFirst: "reverse the file", "up": "give oldest-first or newest-first"} {
 		if _, err := importWith(Options{Order: order}, backwards); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", order, err)
 		}

@@ -19,7 +19,7 @@ func (im *importer) parse(r *record, sql, detail string, p *process) (note Kind,
 	sp := splitter{lexer: lexer{s: sql}}
 	for n, text := 1, sp.statement(); text != ""; n, text = n+1, sp.statement() {
 		if n > mostParts {
-			return "", &Error{r.pos, fmt.Errorf("the message %w of %d statements; delete it from the log", ErrLimit, mostParts)}
+			return "", &logError{r.pos, fmt.Errorf("the message %w of %d statements; delete it from the log", errLimit, mostParts)}
 		}
 		lx := lexer{s: text}
 		if name, body := preparation(text); body != "" {
@@ -34,13 +34,13 @@ func (im *importer) parse(r *record, sql, detail string, p *process) (note Kind,
 	}
 	im.packer.finish(r)
 	if sp.tooDeep {
-		return "", &Error{r.pos, fmt.Errorf("the nesting of parentheses %w of %d; delete this statement, which the server cannot have run", ErrLimit, MaxNesting)}
+		return "", &logError{r.pos, fmt.Errorf("the nesting of parentheses %w of %d; delete this statement, which the server cannot have run", errLimit, maxNesting)}
 	}
 	if r.packed == "" {
-		im.packer.packAction(r, action{verb: vNothing, note: EmptyStatement})
+		im.packer.packAction(r, action{verb: vNothing, note: emptyStatement})
 	}
 	if sp.unterminated {
-		return Unlexable, nil
+		return unlexable, nil
 	}
 	return "", nil
 }
@@ -97,7 +97,7 @@ func (p *process) execute(lx lexer, source string) stmt {
 	prepared, ok := p.prepared[name.text]
 	switch {
 	case !ok:
-		return stmt{action: action{tag: "EXECUTE", note: OpaqueBody}}
+		return stmt{action: action{tag: "EXECUTE", note: opaqueBody}}
 	case prepared.body == "":
 		return prepared.generic
 	}

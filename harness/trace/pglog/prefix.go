@@ -121,7 +121,7 @@ func compilePrefix(setting, user, database string) (*prefix, error) {
 	var err error
 	// Users drop the space at the end of a setting.
 	if p.pattern, err = regexp.Compile(pattern + closing + " *" + fmt.Sprintf(severityPattern, strings.Join(severities, "|"))); err != nil {
-		return nil, fmt.Errorf("%w %.80q is too long", ErrPrefix, setting)
+		return nil, fmt.Errorf("%w %.80q is too long", errPrefix, setting)
 	}
 	return p, nil
 }
@@ -131,12 +131,12 @@ func compilePrefix(setting, user, database string) (*prefix, error) {
 func (p *prefix) check(wrapped *logwrap.Log) error {
 	switch {
 	case !bytes.ContainsAny(p.escapes, "mtn") && (wrapped == nil || !wrapped.HasTimes):
-		return fmt.Errorf("%w %q shows no time; record the log with %%m in it", ErrPrefix, p.setting)
+		return fmt.Errorf("%w %q shows no time; record the log with %%m in it", errPrefix, p.setting)
 	case bytes.ContainsAny(p.escapes, "pc"):
 	case wrapped == nil:
-		return fmt.Errorf("%w %q shows no session; record the log with %%p or %%c in it", ErrPrefix, p.setting)
+		return fmt.Errorf("%w %q shows no session; record the log with %%p or %%c in it", errPrefix, p.setting)
 	case !wrapped.HasPids:
-		return fmt.Errorf("%w %q shows no session, and the host adds no process id; record the log with %%p or %%c in the prefix", ErrPrefix, p.setting)
+		return fmt.Errorf("%w %q shows no session, and the host adds no process id; record the log with %%p or %%c in the prefix", errPrefix, p.setting)
 	}
 	return nil
 }

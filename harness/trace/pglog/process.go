@@ -100,11 +100,11 @@ func (im *importer) connections() (*connections, error) {
 			for ok && r.process == process && c.add(r) {
 				m.add(1)
 				if r, ok = sorted.Next(); ok && r.process == process && r.precedes(&c.last) {
-					im.notes.add(Disorder, 1, r.pos)
+					im.notes.add(disorder, 1, r.pos)
 				}
 			}
 			if !c.client {
-				im.notes.add(OtherBackend, c.failures.Count, c.failures.First) // the others are counted
+				im.notes.add(otherBackend, c.failures.Count, c.failures.first) // the others are counted
 				continue
 			}
 			name := im.processes.name(process)
@@ -144,7 +144,7 @@ func (all *connections) add(name string, recs iter.Seq[record], databases []stri
 	case c.database != 0:
 		all.databases[databases[c.database]] = true
 	default:
-		all.noDatabase.count(tables.First)
+		all.noDatabase.count(tables.first)
 	}
 }
 
@@ -209,9 +209,9 @@ func (im *importer) order(name string, c *candidate) (iter.Seq[record], error) {
 			im.notes.add(LateStart, 1, b.pos)
 		case a.line == b.line && (a.text != b.text || b.at-a.at >= time.Second):
 			repeated = true
-			im.notes.add(RepeatedLines, 1, b.pos)
+			im.notes.add(repeatedLines, 1, b.pos)
 		case a.line == b.line:
-			return nil, &Error{b.pos, fmt.Errorf("%w log: line %d of session %s already appeared at %v; was a file given twice?", ErrDamaged, b.line, name, a.pos)}
+			return nil, &logError{b.pos, fmt.Errorf("%w log: line %d of session %s already appeared at %v; was a file given twice?", errDamaged, b.line, name, a.pos)}
 		case b.line > next:
 			b.afterGap = true
 			im.notes.add(MissingLines, int(min(b.line-next, math.MaxInt32)), b.pos)

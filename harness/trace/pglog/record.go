@@ -19,7 +19,7 @@ type record struct {
 	took time.Duration // of a statement that was logged at its end
 	seq  int           // its place in the global order
 	line uint64        // session_line_num, or 0
-	pos  Position
+	pos  position
 
 	packed  string   // the statements of the message, or the one that an error shows
 	stmts   []*stmt  // the same, once its session runs
@@ -157,7 +157,7 @@ func (im *importer) interpret(r *record, e *entry, p *process) (note Kind, err e
 		p.prepared = nil
 		return "", err
 	case e.severity == "DETAIL", e.severity == "STATEMENT":
-		return StrayPart, nil
+		return strayPart, nil
 	case e.severity != "LOG", e.context != "", e.statement != "": // or a function's RAISE LOG
 	case strings.HasPrefix(message, "connection received: "):
 		r.kind = rConnect
@@ -176,7 +176,7 @@ func (im *importer) interpret(r *record, e *entry, p *process) (note Kind, err e
 	default:
 		return im.statement(r, message, e, p)
 	}
-	return ServerMessage, nil
+	return serverMessage, nil
 }
 
 // statement reads a message that may show a statement. Those of the parse and bind
@@ -197,20 +197,20 @@ func (im *importer) statement(r *record, message string, e *entry, p *process) (
 		r.kind, r.extended = rStatement, true
 		if strings.HasPrefix(name, "fetch from ") { // the portal goes on
 			r.text = textHash(sql)
-			im.packer.packAction(r, action{verb: vNothing, note: Cursor})
+			im.packer.packAction(r, action{verb: vNothing, note: cursor})
 			return "", nil
 		}
 		return im.parse(r, sql, e.detail, p)
 	}
 	if strings.HasPrefix(message, "fastpath function call: ") {
 		r.kind = rStatement
-		im.packer.packAction(r, action{tag: "<FASTPATH>", note: OpaqueBody})
+		im.packer.packAction(r, action{tag: "<FASTPATH>", note: opaqueBody})
 		return "", nil
 	}
 	if im.labelled.File == "" && !r.atEnd && labelledStatement.MatchString(message[:min(len(message), 100)]) {
 		im.labelled = r.pos
 	}
-	return ServerMessage, nil
+	return serverMessage, nil
 }
 
 // translated reports whether e is in another language than English.

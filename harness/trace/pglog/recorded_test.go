@@ -22,7 +22,7 @@ func totals(tr *trace.Trace) string {
 
 func warned(r *Report) (kinds []Kind) {
 	for _, n := range r.Notes {
-		if n.Kind.Warning() {
+		if n.Kind.warning() {
 			kinds = append(kinds, n.Kind)
 		}
 	}
@@ -63,7 +63,7 @@ func TestRecordedCases(t *testing.T) {
 	for name, want := range map[string]expectation{
 		"reference.csv":          {"4/1/4", nil, []string{"14 statements, 1 sessions"}},
 		"jsonlog.json":           {"4/1/4", nil, nil},
-		"stderr.log":             {"4/1/4", []Kind{NoXids}, nil},
+		"stderr.log":             {"4/1/4", []Kind{noXids}, nil},
 		"packed.csv.zst":         {"4/1/4", nil, nil},
 		"by-duration.csv":        {"4/1/4", nil, []string{"begin repeatable read"}},
 		"connections.csv":        {"4/1/4", nil, []string{"1 sessions\n      2 messages other than statements and errors (connections, warnings, …), left out (first: testdata/connections.csv:1:1)\n"}},
@@ -75,7 +75,7 @@ func TestRecordedCases(t *testing.T) {
 		"client-gone.csv":        {"2/1/2", nil, []string{"0.005 rollback"}},
 		"clock-change.csv":       {"3/0/3", nil, []string{"0.413 commit\n0.418 begin", "0.423 commit\n1 files"}},
 		"two-phase.csv":          {"1/1/1", nil, []string{"0.008 commit\n0.010 rollback"}},
-		"procedure.csv":          {"2/1/2", []Kind{OpaqueBody, RoutineCommit}, []string{"0.002 draw 0\n0.002 rollback"}},
+		"procedure.csv":          {"2/1/2", []Kind{opaqueBody, routineCommit}, []string{"0.002 draw 0\n0.002 rollback"}},
 		"long-statement.csv.gz":  {"1/0/1", nil, []string{"write ev"}},
 		"nested-join.csv":        {"2/0/0", nil, []string{"0 read roles\n0 read user_roles\n0 read users\n", "0.003 read user_roles\n0.003 read users\n"}},
 		"cte-name.csv":           {"1/0/0", nil, []string{"read users\n"}},
@@ -84,7 +84,7 @@ func TestRecordedCases(t *testing.T) {
 		"notify.csv":             {"3/0/3", nil, []string{"0 begin read committed\n0 draw 0\n0 commit", "0.002 draw 0\n0.002 commit"}},
 		"pg-function.csv":        {"2/0/2", nil, nil},
 		"walsender.csv":          {"1/0/0", nil, []string{"begin repeatable read", "read a\n"}},
-		"wrapped.log":            {"1/0/1", []Kind{NoXids}, []string{"write carts[id=9]"}},
+		"wrapped.log":            {"1/0/1", []Kind{noXids}, []string{"write carts[id=9]"}},
 		// The server did 4/1/4 and 5/0/5.
 		"only-writes.csv": {"1/3/4", []Kind{UnloggedControl, UnloggedTransactions}, []string{"log_statement = all (mod"}},
 		"unseen-xids.csv": {"5/0/2", []Kind{FunctionCall, UnseenXids}, []string{"xids span 5, and the trace allocates 2"}},
@@ -98,7 +98,7 @@ func TestRecordedCases(t *testing.T) {
 			}
 		})
 	}
-	if _, _, err := (Options{}).Import("testdata/german.csv"); !errors.Is(err, ErrTranslated) || !strings.Contains(err.Error(), "lc_messages") {
+	if _, _, err := (Options{}).Import("testdata/german.csv"); !errors.Is(err, errTranslated) || !strings.Contains(err.Error(), "lc_messages") {
 		t.Errorf("german.csv: %v", err)
 	}
 }
@@ -120,11 +120,11 @@ func TestFormatsAgree(t *testing.T) {
 		if name == "reference.csv" {
 			continue
 		}
-		if _, _, err := (Options{}).Import("testdata/reference.csv", "testdata/"+name); !errors.Is(err, ErrDamaged) || !strings.Contains(err.Error(), "given twice") {
+		if _, _, err := (Options{}).Import("testdata/reference.csv", "testdata/"+name); !errors.Is(err, errDamaged) || !strings.Contains(err.Error(), "given twice") {
 			t.Errorf("one log in two formats, %s: %v", name, err)
 		}
 	}
-	if _, _, err := (Options{}).Import("testdata/stderr.log", "testdata/stderr.log"); !errors.Is(err, ErrDamaged) {
+	if _, _, err := (Options{}).Import("testdata/stderr.log", "testdata/stderr.log"); !errors.Is(err, errDamaged) {
 		t.Errorf("a stderr log given twice: %v", err)
 	}
 }
@@ -145,5 +145,5 @@ func TestOldCSVLogs(t *testing.T) {
 
 func TestEditedLineNumbers(t *testing.T) {
 	tr, report, err := importText("f.csv", logOf(26, row{tx: 1, msg: "statement: table a"}, row{tx: 2, msg: "statement: table b"}, row{tx: 3, line: 1, msg: "statement: table c"}))
-	expectation{"3/0/0", []Kind{RepeatedLines}, []string{"read c\n0 commit\n1 files"}}.check(t, tr, report, err)
+	expectation{"3/0/0", []Kind{repeatedLines}, []string{"read c\n0 commit\n1 files"}}.check(t, tr, report, err)
 }

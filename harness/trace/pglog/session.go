@@ -15,7 +15,7 @@ type session struct {
 	ops       *opList
 	now       time.Duration
 	seq       int // of the record that is being read
-	pos       Position
+	pos       position
 	latest    time.Duration // the latest time of a record so far
 	ended     bool          // the session has ended, and no statement has followed
 
@@ -72,7 +72,7 @@ func (s *session) believeXid(xid uint64) {
 		return
 	}
 	if !s.levels[0].drawn {
-		s.note(UnseenWrite)
+		s.note(unseenWrite)
 		s.draw(min(s.lastUsed, len(s.levels)-1))
 	}
 	s.ops.setXid(s.drawAt, xid)
@@ -83,7 +83,7 @@ func (s *session) execute(st *stmt, alone bool) {
 	switch st.verb {
 	case vBegin:
 		if s.block {
-			s.note(NestedBegin)
+			s.note(nestedBegin)
 		}
 		s.ensureOpen()
 		s.block = true // with what the line has done so far
@@ -180,7 +180,7 @@ func (s *session) finish(st *stmt) {
 	s.closeBlock(k)
 	switch {
 	case stray:
-		s.note(StrayEnd)
+		s.note(strayEnd)
 	case st.chain:
 		s.begin(iso)
 		s.block = true

@@ -15,7 +15,7 @@ import (
 // An entry is one message of the server, in any format. Fields that the format or
 // the message lacks are empty.
 type entry struct {
-	pos     Position
+	pos     position
 	time    string
 	session string // session_id
 	started string // session_start_time
@@ -51,7 +51,7 @@ type source interface {
 
 var afterBareCR = regexp.MustCompile(`\r\d{4}-\d\d-\d\d \d\d:`)
 
-var errBareCR = fmt.Errorf("%w log: its lines end in CR alone; convert them with tr '\\r' '\\n'", ErrDamaged)
+var errBareCR = fmt.Errorf("%w log: its lines end in CR alone; convert them with tr '\\r' '\\n'", errDamaged)
 
 var csvStart = regexp.MustCompile(`^("?\d{4}-\d\d-\d\d[ T][\d:.]+ ?[\w+:-]*"?,|"?log_time"?,)`)
 
@@ -61,7 +61,7 @@ func (im *importer) open(in *input) (source, logFormat, error) {
 	first := bytes.TrimLeft(head, " \r\n")
 	switch {
 	case !bytes.Contains(head, []byte("\n")) && afterBareCR.Match(head):
-		return nil, "", &Error{in.nextLine(), errBareCR}
+		return nil, "", &logError{in.nextLine(), errBareCR}
 	case slices.ContainsFunc(im.prefixes, func(p *prefix) bool { return p.pattern.Match(first) }):
 	case bytes.HasPrefix(first, []byte("{")):
 		return &jsonSource{in: in}, jsonlog, nil
@@ -102,7 +102,7 @@ func newInput(name string, r io.Reader, limit int64) *input {
 
 func (in *input) Read(p []byte) (n int, err error) {
 	if in.err == nil && in.n-in.recordStart > in.limit+2*readAhead {
-		in.err = ErrLimit
+		in.err = errLimit
 	}
 	if in.err != nil {
 		return 0, in.err
@@ -133,14 +133,14 @@ func (in *input) beginRecord() {
 	}
 }
 
-func (in *input) endRecord(start Position) error {
+func (in *input) endRecord(start position) error {
 	if in.offset()-in.recordStart > in.limit {
-		return in.failed(start, ErrLimit)
+		return in.failed(start, errLimit)
 	}
 	return nil
 }
 
-func (in *input) end() Position { return in.position(in.line, in.column) }
+func (in *input) end() position { return in.position(in.line, in.column) }
 
 // exhausted reports whether the whole file has been consumed.
 func (in *input) exhausted() bool {
@@ -149,22 +149,22 @@ func (in *input) exhausted() bool {
 }
 
 // failed explains an error of reading the record at start.
-func (in *input) failed(start Position, err error) error {
+func (in *input) failed(start position, err error) error {
 	switch {
-	case err == ErrLimit:
-		return &Error{start, fmt.Errorf("the record %w of %s; raise -max-record", ErrLimit, size(in.limit))}
+	case err == errLimit:
+		return &logError{start, fmt.Errorf("the record %w of %s; raise -max-record", errLimit, size(in.limit))}
 	case err == errNUL && in.line == 1:
-		return &Error{in.end(), fmt.Errorf("%w: it has %v", ErrForeign, err)}
+		return &logError{in.end(), fmt.Errorf("%w: it has %v", errForeign, err)}
 	case err == errNUL:
-		return &Error{in.end(), fmt.Errorf("%w log: it has %v", ErrDamaged, err)}
+		return &logError{in.end(), fmt.Errorf("%w log: it has %v", errDamaged, err)}
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		err = ErrTruncated
+		err = errTruncated
 	}
-	return &Error{in.end(), fmt.Errorf("reading: %w; copy the log again", err)}
+	return &logError{in.end(), fmt.Errorf("reading: %w; copy the log again", err)}
 }
 
 func (in *input) torn(what string) error {
-	return &Error{in.end(), fmt.Errorf("%s: %w; copy the log again, or delete its last line", what, ErrTruncated)}
+	return &logError{in.end(), fmt.Errorf("%s: %w; copy the log again, or delete its last line", what, errTruncated)}
 }
 
 func size(n int64) string {
@@ -175,7 +175,7 @@ func size(n int64) string {
 }
 
 // nextLine is the position of the line that readLine reads next.
-func (in *input) nextLine() Position { return in.position(in.lines+1, 1) }
+func (in *input) nextLine() position { return in.position(in.lines+1, 1) }
 
 // readLine appends the rest of the line to b, without its end.
 func (in *input) readLine(b []byte) ([]byte, error) {

@@ -54,7 +54,7 @@ func (s *stderrSource) checkGiven() error {
 			break
 		}
 		const remedy = "if a host adds text to each line, describe that in -prefix too, with %m for its time and %p for its process id"
-		return &Error{s.in.position(n, 1), fmt.Errorf("%w; it also does not match this line: %s", err, remedy)}
+		return &logError{s.in.position(n, 1), fmt.Errorf("%w; it also does not match this line: %s", err, remedy)}
 	}
 	return err
 }
@@ -105,7 +105,7 @@ func (s *stderrSource) next() (entry, error) {
 		}
 	}
 	if s.in.last != '\n' && s.in.exhausted() {
-		s.notes.add(UnendedLine, 1, e.pos)
+		s.notes.add(unendedLine, 1, e.pos)
 	}
 	return e, s.in.endRecord(e.pos)
 }
@@ -164,7 +164,7 @@ func (s *stderrSource) body() (string, error) {
 // prefix is unknown.
 func (s *stderrSource) findMessage() error {
 	var first, message string // of the lines skipped
-	var at Position
+	var at position
 	for !s.peek() {
 		pos := s.in.nextLine()
 		line, err := s.head()
@@ -173,7 +173,7 @@ func (s *stderrSource) findMessage() error {
 			if message != "" {
 				return s.unknownPrefix(at, message)
 			}
-			return &Error{Position{s.in.name, 1, 1}, fmt.Errorf("%w; import a file from the server's log directory", ErrForeign)}
+			return &logError{position{s.in.name, 1, 1}, fmt.Errorf("%w; import a file from the server's log directory", errForeign)}
 		case err == io.EOF:
 			return err
 		case err != nil:
@@ -201,22 +201,22 @@ func (s *stderrSource) skipLine() {
 	s.in.lines++
 }
 
-func (s *stderrSource) unknownPrefix(at Position, line string) error {
+func (s *stderrSource) unknownPrefix(at position, line string) error {
 	for i := 1; i < len(line); i++ {
 		if slices.ContainsFunc(s.prefixes, func(p *prefix) bool { return p.check(nil) == nil && p.pattern.MatchString(line[i:]) }) {
-			return &Error{at, fmt.Errorf("%d bytes of other text precede the %w; remove them from every line or, if the server writes them, give the whole prefix with -prefix", i, ErrPrefix)}
+			return &logError{at, fmt.Errorf("%d bytes of other text precede the %w; remove them from every line or, if the server writes them, give the whole prefix with -prefix", i, errPrefix)}
 		}
 	}
 	if severity, _, _ := strings.Cut(line, ":"); slices.Contains(severities, severity) {
-		return &Error{at, fmt.Errorf("the %w is empty, so the line shows no time and no session; record the log with '%%m [%%p] '", ErrPrefix)}
+		return &logError{at, fmt.Errorf("the %w is empty, so the line shows no time and no session; record the log with '%%m [%%p] '", errPrefix)}
 	}
 	if i := slices.IndexFunc(knownPrefixes(), func(p *prefix) bool { return p.pattern.MatchString(line) }); i >= 0 && !s.given {
 		if err := knownPrefixes()[i].check(s.in.wrapped); err != nil {
-			return &Error{at, err}
+			return &logError{at, err}
 		}
 	}
 	if s.given {
-		return &Error{at, fmt.Errorf("%w %q does not match this line; give -prefix the setting that the server had when it wrote the line", ErrPrefix, s.prefixes[0].setting)}
+		return &logError{at, fmt.Errorf("%w %q does not match this line; give -prefix the setting that the server had when it wrote the line", errPrefix, s.prefixes[0].setting)}
 	}
-	return &Error{at, fmt.Errorf("unknown %w in this line; give -prefix the output of SHOW log_line_prefix", ErrPrefix)}
+	return &logError{at, fmt.Errorf("unknown %w in this line; give -prefix the output of SHOW log_line_prefix", errPrefix)}
 }

@@ -82,15 +82,15 @@ func TestStderrLogs(t *testing.T) {
 		},
 		"a crash ends every session": {
 			stderrOf(sql(1, "begin"), "9 LOG: terminating any other active server processes", sql(1, "select 1")),
-			expectation{"1/1/0", []Kind{Crash}, []string{"0.001 rollback"}},
+			expectation{"1/1/0", []Kind{crash}, []string{"0.001 rollback"}},
 		},
 		"no sleep outlasts the server": {
 			stderrOf(sql(1, "begin"), sql(1, "select pg_sleep(30)"), "9 LOG: received immediate shutdown request"),
-			expectation{"0/1/0", []Kind{Crash}, []string{"0.002 rollback"}},
+			expectation{"0/1/0", []Kind{crash}, []string{"0.002 rollback"}},
 		},
 		"files joined newest first": {
 			strings.Replace(stderrOf(sql(1, "commit")), ".000", ".900", 1) + stderrOf(sql(1, "begin")),
-			expectation{"0/1/0", []Kind{Disorder}, nil},
+			expectation{"0/1/0", []Kind{disorder}, nil},
 		},
 		"a function logs what looks like a statement": {
 			stderrOf(sql(1, "select 1"), sql(1, "delete from t"), "1 CONTEXT: PL/pgSQL function f() line 1 at RAISE"),
@@ -103,7 +103,7 @@ func TestStderrLogs(t *testing.T) {
 		},
 		"a session is killed before the COMMIT on its line": {
 			stderrOf(sql(1, "begin; select pg_sleep(9); commit"), "1 FATAL: terminating connection due to administrator command", "1 STATEMENT: begin; select pg_sleep(9); commit"),
-			expectation{"0/1/0", []Kind{AmbiguousError}, []string{"0.001 rollback"}},
+			expectation{"0/1/0", []Kind{ambiguousError}, []string{"0.001 rollback"}},
 		},
 		"a parallel worker's error is not counted twice": {
 			stderrOf(sql(1, "select 1/a from t"), "1 ERROR: division by zero", "1 STATEMENT: select 1/a from t") +
@@ -126,7 +126,7 @@ func TestStderrLogs(t *testing.T) {
 		},
 		"only slow statements": {
 			stderrOf("1 LOG: duration: 250.1 ms  statement: select 1"),
-			expectation{"1/0/0", []Kind{OnlySlow}, []string{"0.250 commit", "log_min_duration_statement"}},
+			expectation{"1/0/0", []Kind{onlySlow}, []string{"0.250 commit", "log_min_duration_statement"}},
 		},
 		"only writes": {
 			stderrOf(sql(1, "delete from t")),
@@ -160,7 +160,7 @@ func TestStderrLogs(t *testing.T) {
 		},
 		"a file starts inside a message": {
 			stderrOf("1 DETAIL: parameters: $1 = '5'", sql(1, "select 1")),
-			expectation{"1/0/0", []Kind{StrayPart}, nil},
+			expectation{"1/0/0", []Kind{strayPart}, nil},
 		},
 		"a statement that was cut off": {
 			stderrOf(sql(1, "select * from t where a = 'cu")),
@@ -172,12 +172,12 @@ func TestStderrLogs(t *testing.T) {
 		},
 		"other output, spaces for a tab, verbose errors and no end": {
 			strings.TrimSuffix(stderrOf("waiting for server to start", "1 LOG: 00000: statement: select * from t", "    where a = 1", "1 LOCATION: exec_simple_query"), "\n"),
-			expectation{"1/0/0", []Kind{OtherOutput, UnendedLine}, []string{"read t[a=1]"}},
+			expectation{"1/0/0", []Kind{OtherOutput, unendedLine}, []string{"read t[a=1]"}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tr, report, err := importText("f.log", c.log)
-			c.want.warnings = append(c.want.warnings, NoXids)
+			c.want.warnings = append(c.want.warnings, noXids)
 			c.want.check(t, tr, report, err)
 		})
 	}
@@ -196,7 +196,7 @@ func TestDaylightSavingTime(t *testing.T) {
 		{"01:59:59.900 AAA", "02:00:00.100 BBB", false},
 	} {
 		tr, report, err := importText("f.log", fmt.Sprintf("2026-10-25 %s [1] LOG:  statement: begin\n2026-10-25 %s [1] LOG:  statement: end\n", c.before, c.after))
-		if err != nil || brief(tr) != "0 begin read committed\n0.200 commit" || (report.Count(ZoneChange) == 0) != c.known {
+		if err != nil || brief(tr) != "0 begin read committed\n0.200 commit" || (report.Count(zoneChange) == 0) != c.known {
 			t.Errorf("%+v: %v, %+v, %+v", c, err, tr, report)
 		}
 	}
@@ -210,7 +210,7 @@ func TestRotatedStderrLogs(t *testing.T) {
 	testfile.Write(t, newer, lines[1]+lines[2])
 	testfile.Write(t, empty, "")
 	tr, report, err := Options{}.Import(newer, older, empty)
-	expectation{"0/1/1", []Kind{NoXids}, nil}.check(t, tr, report, err)
+	expectation{"0/1/1", []Kind{noXids}, nil}.check(t, tr, report, err)
 }
 
 func TestRotationWithinDelayedLines(t *testing.T) {
@@ -219,9 +219,9 @@ func TestRotationWithinDelayedLines(t *testing.T) {
 	want, _ := importWith(Options{}, joined)
 	for _, files := range [][]string{{older, newer}, {newer, older}} {
 		tr, report, err := importValues(Options{}, files...)
-		expectation{"13/4/10", []Kind{NoXids}, []string{want}}.check(t, tr, report, err)
+		expectation{"13/4/10", []Kind{noXids}, []string{want}}.check(t, tr, report, err)
 	}
-	if _, _, err := (Options{Stdin: strings.NewReader(joined)}).Import("-", newer); !errors.Is(err, ErrDamaged) {
+	if _, _, err := (Options{Stdin: strings.NewReader(joined)}).Import("-", newer); !errors.Is(err, errDamaged) {
 		t.Errorf("a file that repeats the end of another: %v", err)
 	}
 }
@@ -233,7 +233,7 @@ func TestFilesThatShareLines(t *testing.T) {
 		lines, older := strings.SplitAfter(text, "\n"), filepath.Join(t.TempDir(), name)
 		testfile.Write(t, older, strings.Join(lines[:4], ""))
 		tr, report, err := importValues(Options{Stdin: strings.NewReader(strings.Join(lines[2:], ""))}, "-", older)
-		if err != nil || brief(tr) != want || report.Count(SharedLines) != 2 {
+		if err != nil || brief(tr) != want || report.Count(sharedLines) != 2 {
 			t.Errorf("%s: %v, %+v", name, err, report)
 		}
 	}
@@ -255,29 +255,29 @@ func TestRefusals(t *testing.T) {
 		kind         error
 		want         string
 	}{
-		{"", at + "<1> LOG:  statement: select 1\n", ErrPrefix, "-prefix"},
-		{"", at + "<1> LOG:  listening\n", ErrPrefix, "-prefix"},
-		{"", good + at + "<1> LOG:  statement: select 1\n", ErrPrefix, "input:2:1"},
-		{"", at + "[1] app@shop/psql LOG:  statement: select 1\n", ErrPrefix, "-prefix"},
-		{"%m %p ", good, ErrPrefix, "does not match"},
-		{"%p ", good, ErrPrefix, "no time"},
-		{"%m ", good, ErrPrefix, "no session"},
-		{"", at + "[1] FEHLER:  Division durch Null\n", ErrTranslated, "lc_messages"},
-		{"", at + "[1] СООБЩЕНИЕ:  оператор: begin\n", ErrTranslated, "lc_messages"},
-		{"", at + "[1] \xd1\xce\xce\xc1:  \xee\xef: begin\n", ErrTranslated, "lc_messages"},
-		{"", good + at + "[1] LOG:  instruction : begin\n", ErrTranslated, "lc_messages"},
-		{"", at + "[1] LOG:  \xca\xb8: begin\n", ErrTranslated, "lc_messages"},
-		{"", "Mar  1 10:00:00 db postgres[1]: [3-1] <x> LOG:  statement: select 1\n", ErrPrefix, "input:1:1: unknown log_line_prefix"},
-		{"", "db> " + good, ErrPrefix, "4 bytes of other text precede"},
-		{"%m [%p] %u@%d ", "db> " + good, ErrPrefix, "4 bytes of other text precede"},
-		{"", testfile.Read(t, "testdata/cron-only.log"), ErrNoStatements, "log_statement"},
-		{"", at + "[1] LOG listening on 127.0.0.1:6432\n", ErrForeign, "the server's log directory"},
-		{"", strings.ReplaceAll(good+good, "\n", "\r"), ErrDamaged, "CR alone"},
-		{"", good + "\x00\x00", ErrDamaged, "input:2:1: damaged log: it has a NUL byte"},
-		{"", `{"level":"info"}` + "\n", ErrForeign, "session_id"},
-		{"", json + json[:40], ErrTruncated, "input:2:"},
-		{"", json + "oops\n" + json, ErrDamaged, "input:2:1: damaged jsonlog"},
-		{"", json + "{}\n", ErrDamaged, "input:2:1: damaged jsonlog"},
+		{"", at + "<1> LOG:  statement: select 1\n", errPrefix, "-prefix"},
+		{"", at + "<1> LOG:  listening\n", errPrefix, "-prefix"},
+		{"", good + at + "<1> LOG:  statement: select 1\n", errPrefix, "input:2:1"},
+		{"", at + "[1] app@shop/psql LOG:  statement: select 1\n", errPrefix, "-prefix"},
+		{"%m %p ", good, errPrefix, "does not match"},
+		{"%p ", good, errPrefix, "no time"},
+		{"%m ", good, errPrefix, "no session"},
+		{"", at + "[1] FEHLER:  Division durch Null\n", errTranslated, "lc_messages"},
+		{"", at + "[1] СООБЩЕНИЕ:  оператор: begin\n", errTranslated, "lc_messages"},
+		{"", at + "[1] \xd1\xce\xce\xc1:  \xee\xef: begin\n", errTranslated, "lc_messages"},
+		{"", good + at + "[1] LOG:  instruction : begin\n", errTranslated, "lc_messages"},
+		{"", at + "[1] LOG:  \xca\xb8: begin\n", errTranslated, "lc_messages"},
+		{"", "Mar  1 10:00:00 db postgres[1]: [3-1] <x> LOG:  statement: select 1\n", errPrefix, "input:1:1: unknown log_line_prefix"},
+		{"", "db> " + good, errPrefix, "4 bytes of other text precede"},
+		{"%m [%p] %u@%d ", "db> " + good, errPrefix, "4 bytes of other text precede"},
+		{"", testfile.Read(t, "testdata/cron-only.log"), errNoStatements, "log_statement"},
+		{"", at + "[1] LOG listening on 127.0.0.1:6432\n", errForeign, "the server's log directory"},
+		{"", strings.ReplaceAll(good+good, "\n", "\r"), errDamaged, "CR alone"},
+		{"", good + "\x00\x00", errDamaged, "input:2:1: damaged log: it has a NUL byte"},
+		{"", `{"level":"info"}` + "\n", errForeign, "session_id"},
+		{"", json + json[:40], errTruncated, "input:2:"},
+		{"", json + "oops\n" + json, errDamaged, "input:2:1: damaged jsonlog"},
+		{"", json + "{}\n", errDamaged, "input:2:1: damaged jsonlog"},
 	} {
 		_, err := importWith(Options{Prefix: c.prefix}, c.text)
 		if !errors.Is(err, c.kind) || !strings.Contains(err.Error(), c.want) || strings.Contains(err.Error(), "\n") {

@@ -86,7 +86,7 @@ func understand(sql string, params map[string]string) stmt {
 	}
 	ts := lx.head(1)
 	if len(ts) == 0 {
-		return stmt{action: action{verb: vNothing, note: EmptyStatement}}
+		return stmt{action: action{verb: vNothing, note: emptyStatement}}
 	}
 	first := ts[0].text
 	if ts[0].kind != word {
@@ -133,7 +133,7 @@ func understand(sql string, params map[string]string) stmt {
 	case "release":
 		st.verb, st.name = vRelease, lastName(ts)
 	case "prepare":
-		st.verb, st.note = vNothing, NoEffect
+		st.verb, st.note = vNothing, noEffect
 		if second("transaction") && len(ts) == 3 {
 			st.verb, st.note, st.name = vPrepare, "", ts[2].text
 		}
@@ -142,25 +142,25 @@ func understand(sql string, params map[string]string) stmt {
 	case "notify":
 		st.verb = vNotify
 	case "show", "deallocate", "listen", "unlisten", "load", "lock", "close", "fetch", "move", "checkpoint":
-		st.verb, st.note = vNothing, NoEffect
+		st.verb, st.note = vNothing, noEffect
 		if first == "fetch" || first == "move" {
-			st.note = Cursor
+			st.note = cursor
 		}
 	case "vacuum", "cluster", "reindex":
-		st.verb, st.note = vNothing, Maintenance
+		st.verb, st.note = vNothing, maintenance
 	case "explain":
 		st = explain(lx, params)
 	case "copy":
 		copyStatement(&st, lx, params)
 	case "execute":
-		st.note = OpaqueBody // the prepared statement, unless its text is at hand
+		st.note = opaqueBody // the prepared statement, unless its text is at hand
 	case "do", "call":
-		st.note = OpaqueBody
+		st.note = opaqueBody
 	case "create", "alter", "drop", "truncate", "grant", "revoke", "comment", "refresh", "analyze", "analyse",
 		"security", "import", "reassign":
-		st.note, st.writes = Definition, []trace.Object{catalog}
+		st.note, st.writes = definition, []trace.Object{catalog}
 		if at := slices.IndexFunc(ts, func(t token) bool { return t.is("concurrently") }); at >= 0 && first != "refresh" || second("system") || second("database") || second("tablespace") {
-			st = stmt{action: action{verb: vNothing, tag: st.tag, note: Maintenance}}
+			st = stmt{action: action{verb: vNothing, tag: st.tag, note: maintenance}}
 		} else if first == "create" || first == "truncate" || first == "refresh" {
 			definedRows(&st, sql, params)
 		}
@@ -219,7 +219,7 @@ func isolationNamed(s string) (trace.Isolation, bool) {
 // settings understands SET, RESET and DISCARD: most set nothing that a snapshot
 // manager would notice, some set the isolation level.
 func settings(st *stmt, ts []token) {
-	st.verb, st.note = vNothing, NoEffect
+	st.verb, st.note = vNothing, noEffect
 	var texts []string
 	for _, t := range ts {
 		if !t.is("=") && !t.is("to") && !t.is("session") && !t.is("local") {

@@ -78,7 +78,7 @@ func (im *importer) phaseFields(c *spill.Coder, p *phase) {
 	spill.Number(c, &p.end)
 }
 
-func (im *importer) positionFields(c *spill.Coder, p *Position) {
+func (im *importer) positionFields(c *spill.Coder, p *position) {
 	im.word(c, &p.File)
 	spill.Number(c, &p.Line)
 	spill.Number(c, &p.Column)

@@ -14,7 +14,7 @@ import (
 type phase struct {
 	sessionOp // the end of the transaction, which is a Commit until it is known
 	gid       string
-	pos       Position
+	pos       position
 	decides   bool
 
 	// These locate a prepared transaction.

@@ -16,7 +16,7 @@ import (
 	"xidlab/internal/format"
 )
 
-var directions = map[Order]logwrap.Direction{"": logwrap.Undecided, OldestFirst: logwrap.OldestFirst, NewestFirst: logwrap.NewestFirst}
+var directions = map[Order]logwrap.Direction{"": logwrap.Undecided, oldestFirst: logwrap.OldestFirst, newestFirst: logwrap.NewestFirst}
 
 const otherServiceRemedy = "for a log service that docs/traces.md does not list, extract the server's lines, oldest first, with jq -r"
 
@@ -31,15 +31,15 @@ func (im *importer) unwrap(in *input) (*input, error) {
 		wrapper = nil
 	}
 	if im.direction == logwrap.NewestFirst && len(head) > 0 && (wrapper == nil || !wrapper.IsExport) {
-		return nil, fmt.Errorf("%s is not the export of a log service, so -order %s does not apply; leave it out, and reverse the file if its newest line is first", in.name, NewestFirst)
+		return nil, fmt.Errorf("%s is not the export of a log service, so -order %s does not apply; leave it out, and reverse the file if its newest line is first", in.name, newestFirst)
 	}
 	if wrapper == nil {
 		return in, nil
 	}
-	at := func(line int) Position { return Position{in.name, line, 1} }
+	at := func(line int) position { return position{in.name, line, 1} }
 	record := at(1)
 	if bytes.Count(head, []byte("\r")) > 1 && !bytes.Contains(head, []byte("\n")) {
-		return nil, &Error{record, errBareCR}
+		return nil, &logError{record, errBareCR}
 	}
 	sorting := meter{progress: im.progress, stage: "sorting " + in.name}
 	log, err := wrapper.Remove(logwrap.Input{
@@ -54,7 +54,7 @@ func (im *importer) unwrap(in *input) (*input, error) {
 		},
 	})
 	if long, ok := errors.AsType[*logwrap.LongEventError](err); ok {
-		return nil, in.failed(at(long.Line), ErrLimit)
+		return nil, in.failed(at(long.Line), errLimit)
 	}
 	if syntax, ok := errors.AsType[*logwrap.SyntaxError](err); ok {
 		return nil, damaged(at(syntax.Line), "export", syntax.Err.Error())
@@ -62,9 +62,9 @@ func (im *importer) unwrap(in *input) (*input, error) {
 		return nil, in.failed(record, err)
 	}
 	if log.Empty() && log.Skipped.N > 0 {
-		return nil, &Error{at(1), fmt.Errorf("%w: no record has a message in a known field; %s", ErrForeign, otherServiceRemedy)}
+		return nil, &logError{at(1), fmt.Errorf("%w: no record has a message in a known field; %s", errForeign, otherServiceRemedy)}
 	}
-	for kind, count := range map[Kind]logwrap.Count{OtherOutput: log.Skipped, MissingLines: log.Missing, UnendedLine: log.Unended} {
+	for kind, count := range map[Kind]logwrap.Count{OtherOutput: log.Skipped, MissingLines: log.Missing, unendedLine: log.Unended} {
 		im.notes.add(kind, count.N, at(count.FirstLine))
 	}
 	unwrapped := newInput(in.name, meteredReader{log, &meter{progress: im.progress, stage: "reading the messages of " + in.name, total: log.Size}}, in.limit)
@@ -75,7 +75,7 @@ func (im *importer) unwrap(in *input) (*input, error) {
 // warnOfOrder notes the entries of a file that were ordered by a guess. The file has been read.
 func (im *importer) warnOfOrder(in *input) {
 	if in.wrapped != nil {
-		im.notes.add(UnknownOrder, in.wrapped.Guessed.N, Position{in.name, in.wrapped.Guessed.FirstLine, 1})
+		im.notes.add(unknownOrder, in.wrapped.Guessed.N, position{in.name, in.wrapped.Guessed.FirstLine, 1})
 	}
 }
 
@@ -122,11 +122,11 @@ func header(text string, prefixes []*prefix) (e entry, ok bool) {
 }
 
 // position returns the place in the user's file of a place in the text.
-func (in *input) position(line, column int) Position {
+func (in *input) position(line, column int) position {
 	if in.wrapped != nil {
 		line, column = in.wrapped.Origin(line).Line, 1
 	}
-	return Position{in.name, line, column}
+	return position{in.name, line, column}
 }
 
 // complete gives e, which is from a line of the text, what only the wrapper shows.
@@ -156,6 +156,6 @@ func (im *importer) serverSuffix(server string) string {
 
 func (im *importer) warnOfServers() {
 	if delete(im.servers, ""); len(im.servers) > 1 {
-		im.notes.explain(SeveralServers, len(im.servers), format.First(slices.Sorted(maps.Keys(im.servers)), 5))
+		im.notes.explain(severalServers, len(im.servers), format.First(slices.Sorted(maps.Keys(im.servers)), 5))
 	}
 }

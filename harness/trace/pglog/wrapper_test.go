@@ -153,7 +153,7 @@ func TestWrappersChangeNothing(t *testing.T) {
 			tr, report, err := importText("f", text)
 			if err != nil {
 				t.Errorf("%s: %v", name, err)
-			} else if brief(tr) != want || report.Count(MissingLines)+report.Count(SeveralServers)+report.Count(PartlyUnderstood) > 0 {
+			} else if brief(tr) != want || report.Count(MissingLines)+report.Count(severalServers)+report.Count(PartlyUnderstood) > 0 {
 				t.Errorf("%s: %v\n%.600s", name, report.Notes, brief(tr))
 			}
 		}
@@ -206,13 +206,13 @@ func TestSyslogChunks(t *testing.T) {
 		},
 		"two servers with one process id": {
 			[]string{"a pg[1]: [5-1] " + start + "begin", "b pg[1]: [5-1] " + start + "table a", "a pg[1]: [6-1] " + start + "rollback"},
-			expectation{"1/1/0", []Kind{SeveralServers}, []string{"a pg", "b pg"}},
+			expectation{"1/1/0", []Kind{severalServers}, []string{"a pg", "b pg"}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			const at = "Feb 29 10:00:00.5 "
 			tr, report, err := importText("f", at+strings.Join(c.lines, "\n"+at)+"\n")
-			c.want.warnings = append(c.want.warnings, NoXids)
+			c.want.warnings = append(c.want.warnings, noXids)
 			c.want.check(t, tr, report, err)
 		})
 	}
@@ -225,23 +225,23 @@ func TestWrapperRefusals(t *testing.T) {
 		kind error
 		want string
 	}{
-		{"[\n" + record + ",\n", ErrTruncated, "f:3:"},
-		{record + "\n" + record[:30], ErrTruncated, "f:2:"},
-		{record + "\noops\n", ErrDamaged, "f:2:1"},
-		{"[\n" + record + ",\n\n7]", ErrDamaged, "f:4:1"},
-		{"[\n" + record + ",\n\n" + strings.Replace(record, "[1]:", "<1>", 1) + "]", ErrPrefix, "f:4:1"},
-		{"timestamp,message\n1,a\n2,b,c\n", ErrDamaged, "f:3:1"},
-		{`{"logging_pod":"a","record":{` + "\n", ErrDamaged, "f:1:1"},
-		{"db-1  | LOG:  statement: begin\n", ErrPrefix, "is empty"},
-		{strings.ReplaceAll(hosts["docker logs -t"].log(), "\n", "\r"), ErrDamaged, "CR alone"},
-		{"web-1  | hello\n", ErrForeign, "f:1:1: not a PostgreSQL"},
-		{`[{"a":1}]`, ErrForeign, "jq"},
-		{`[{"a":[1,{}],"b":{"c d":"LOG:  statement: begin"}}]`, ErrForeign, "jq -r"},
-		{`{"properties":{"text":"LOG:  statement: begin"}}` + "\n", ErrForeign, "jq -r"},
-		{`{"insertId":"a","protoPayload":{"request":{"@type":"PgAuditEntry"}}}`, ErrForeign, "docs/traces.md"},
-		{stderrOf("1 LOG: AUDIT: SESSION,1,1,READ,SELECT,,,select 1,<not logged>"), ErrNoStatements, "log_statement = all"},
-		{"Mar  4 10:00:01 db postgres: u@d LOG:  statement: begin\n", ErrPrefix, "no process id"},
-		{"<134>1 2026-03-01T10:00:00Z db postgres - - - [1-1] u@d LOG:  statement: begin\n", ErrPrefix, "no process id"},
+		{"[\n" + record + ",\n", errTruncated, "f:3:"},
+		{record + "\n" + record[:30], errTruncated, "f:2:"},
+		{record + "\noops\n", errDamaged, "f:2:1"},
+		{"[\n" + record + ",\n\n7]", errDamaged, "f:4:1"},
+		{"[\n" + record + ",\n\n" + strings.Replace(record, "[1]:", "<1>", 1) + "]", errPrefix, "f:4:1"},
+		{"timestamp,message\n1,a\n2,b,c\n", errDamaged, "f:3:1"},
+		{`{"logging_pod":"a","record":{` + "\n", errDamaged, "f:1:1"},
+		{"db-1  | LOG:  statement: begin\n", errPrefix, "is empty"},
+		{strings.ReplaceAll(hosts["docker logs -t"].log(), "\n", "\r"), errDamaged, "CR alone"},
+		{"web-1  | hello\n", errForeign, "f:1:1: not a PostgreSQL"},
+		{`[{"a":1}]`, errForeign, "jq"},
+		{`[{"a":[1,{}],"b":{"c d":"LOG:  statement: begin"}}]`, errForeign, "jq -r"},
+		{`{"properties":{"text":"LOG:  statement: begin"}}` + "\n", errForeign, "jq -r"},
+		{`{"insertId":"a","protoPayload":{"request":{"@type":"PgAuditEntry"}}}`, errForeign, "docs/traces.md"},
+		{stderrOf("1 LOG: AUDIT: SESSION,1,1,READ,SELECT,,,select 1,<not logged>"), errNoStatements, "log_statement = all"},
+		{"Mar  4 10:00:01 db postgres: u@d LOG:  statement: begin\n", errPrefix, "no process id"},
+		{"<134>1 2026-03-01T10:00:00Z db postgres - - - [1-1] u@d LOG:  statement: begin\n", errPrefix, "no process id"},
 	} {
 		if _, _, err := importText("f", c.text); !errors.Is(err, c.kind) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: got %v, want %q", c.text, err, c.want)
@@ -256,13 +256,13 @@ func TestExportCutAnywhere(t *testing.T) {
 		`{"entries": [` + record + ", " + record + `] , "next" : [12, true] }`,
 	} {
 		for n := strings.Index(whole, record) + len(record); n < len(whole); n++ {
-			if _, _, err := importText("f", whole[:n]); !errors.Is(err, ErrTruncated) {
+			if _, _, err := importText("f", whole[:n]); !errors.Is(err, errTruncated) {
 				t.Errorf("%q: got %v, want ErrTruncated", whole[:n], err)
 			}
 		}
 	}
 	for _, end := range []string{",,", " x", ",]", "}", ` {`, `,{"a" 1`} {
-		if _, _, err := importText("f", "["+record+end); !errors.Is(err, ErrDamaged) {
+		if _, _, err := importText("f", "["+record+end); !errors.Is(err, errDamaged) {
 			t.Errorf("a list that ends in %q: got %v, want ErrDamaged", end, err)
 		}
 	}
@@ -271,7 +271,7 @@ func TestExportCutAnywhere(t *testing.T) {
 func TestUnknownWrapperBeforeGivenPrefix(t *testing.T) {
 	const line = "u@d LOG:  statement: begin\n"
 	for text, want := range map[string]bool{line: false, "01/03/2026 10:00 (7) " + line: true} {
-		if _, err := importWith(Options{Prefix: "u@%d "}, text); !errors.Is(err, ErrPrefix) || strings.Contains(err.Error(), "if a host adds text") != want {
+		if _, err := importWith(Options{Prefix: "u@%d "}, text); !errors.Is(err, errPrefix) || strings.Contains(err.Error(), "if a host adds text") != want {
 			t.Errorf("%q: %v", text, err)
 		}
 	}

@@ -13,9 +13,9 @@ import (
 
 // Write prints the answer, and then the tables. The store comes first, because it is closest to a database.
 func (f Finding) Write(w io.Writer) error {
-	answer := sentence(f.Comparison, "case")
+	answer := sentence(f.comparison, "case")
 	if f.Store != nil {
-		answer = sentence(f.Store, "store case") + " " + sentence(f.Comparison, "other case")
+		answer = sentence(f.Store, "store case") + " " + sentence(f.comparison, "other case")
 	}
 	var b strings.Builder
 	b.WriteString(format.Paragraph("", 2, format.Line(answer)))
@@ -24,16 +24,16 @@ func (f Finding) Write(w io.Writer) error {
 	}
 	if b.WriteString("\n"); f.Store != nil {
 		b.WriteString("THE STORE\n")
-		_ = Write(&b, f.Store) // a builder takes everything
+		_ = write(&b, f.Store) // a builder takes everything
 		b.WriteString("\nTHE OTHER CASES\n")
 	}
-	_ = Write(&b, f.Comparison)
+	_ = write(&b, f.comparison)
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
 // sentence counts the verdicts, the worst first. noun names one case.
-func sentence(c *Comparison, noun string) string {
+func sentence(c *comparison, noun string) string {
 	a, b := cmp.Or(c.A.Variant, "A"), cmp.Or(c.B.Variant, "B")
 	total := len(c.Lines) + len(c.OnlyA) + len(c.OnlyB)
 	share := func(n int) string {
@@ -47,9 +47,9 @@ func sentence(c *Comparison, noun string) string {
 	}
 	var decided, open []string
 	for _, v := range []struct {
-		verdict    Verdict
+		verdict    change
 		is, linker string
-	}{{Slower, "slower", "than"}, {Faster, "faster", "than"}, {Same, "as fast", "as"}} {
+	}{{slower, "slower", "than"}, {faster, "faster", "than"}, {same, "as fast", "as"}} {
 		if n := c.Count(v.verdict); n > 0 && decided == nil {
 			decided = append(decided, fmt.Sprintf("%s is %s %s %s in %s", b, v.is, v.linker, a, share(n)))
 		} else if n > 0 {
@@ -62,7 +62,7 @@ func sentence(c *Comparison, noun string) string {
 	for _, rest := range []struct {
 		n    int
 		what string
-	}{{c.Count(Undecided), "undecided"}, {len(c.OnlyA) + len(c.OnlyB), "on one side only"}} {
+	}{{c.Count(undecided), "undecided"}, {len(c.OnlyA) + len(c.OnlyB), "on one side only"}} {
 		if rest.n > 0 {
 			open = append(open, fmt.Sprint(rest.n, " ", rest.what))
 		}
@@ -79,10 +79,10 @@ func sentence(c *Comparison, noun string) string {
 // remedy returns the command for the cases that lack only samples or precision, or "".
 func (f Finding) remedy() string {
 	samples, where := 0, ""
-	for _, c := range []*Comparison{f.Comparison, f.Store} {
-		for _, l := range cmp.Or(c, new(Comparison)).Lines {
+	for _, c := range []*comparison{f.comparison, f.Store} {
+		for _, l := range cmp.Or(c, new(comparison)).Lines {
 			need := stats.Need(1 - (1-c.Each)/2)
-			if l.Verdict == Undecided && (l.N < need || l.Lo <= 1+c.Margin && l.Hi >= 1/(1+c.Margin)) {
+			if l.Verdict == undecided && (l.N < need || l.Lo <= 1+c.Margin && l.Hi >= 1/(1+c.Margin)) {
 				if samples = max(samples, 2*need, 2*l.N); l.Dropped > l.N { // external load costs some
 					where = " on an idle machine"
 				}

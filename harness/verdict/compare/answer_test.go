@@ -6,11 +6,11 @@ import (
 )
 
 // withVerdicts has a line for each letter: slower, faster, equal or undecided.
-func withVerdicts(verdicts string) *Comparison {
-	c := &Comparison{A: Side{Variant: "a"}, B: Side{Variant: "b"}, Each: 0.99, Margin: 0.05}
+func withVerdicts(verdicts string) *comparison {
+	c := &comparison{A: runSide{Variant: "a"}, B: runSide{Variant: "b"}, Each: 0.99, Margin: 0.05}
 	for _, letter := range verdicts {
-		l := Line{Workload: "case-" + string(letter), N: 3, Verdict: map[rune]Verdict{
-			's': Slower, 'f': Faster, 'e': Same, 'u': Undecided}[letter]}
+		l := caseLine{Workload: "case-" + string(letter), N: 3, Verdict: map[rune]change{
+			's': slower, 'f': faster, 'e': same, 'u': undecided}[letter]}
 		if letter == 'u' {
 			l.Why = "too few"
 		}
@@ -53,16 +53,16 @@ func TestAnswerComesFirst(t *testing.T) {
 		strings.Index(got, "case-f") > strings.Index(got, "case-s") {
 		t.Error(got)
 	}
-	if got := text(Finding{Comparison: withVerdicts("fu")}); !strings.Contains(got, "case-u") {
+	if got := text(Finding{comparison: withVerdicts("fu")}); !strings.Contains(got, "case-u") {
 		t.Errorf("a single undecided case is not listed: %s", got)
 	}
 	disturbed := withVerdicts("u")
-	if disturbed.Lines[0].Dropped = 30; !strings.Contains(text(Finding{Comparison: disturbed}), "idle machine with -slices 18") {
-		t.Error(text(Finding{Comparison: disturbed}))
+	if disturbed.Lines[0].Dropped = 30; !strings.Contains(text(Finding{comparison: disturbed}), "idle machine with -slices 18") {
+		t.Error(text(Finding{comparison: disturbed}))
 	}
 	unequal := withVerdicts("fu") // more samples would not help
 	unequal.Lines[1].N, unequal.Lines[1].Lo, unequal.Lines[1].Hi = 99, 2, 3
-	if got := text(Finding{Comparison: unequal}); strings.Contains(got, "-slices") {
+	if got := text(Finding{comparison: unequal}); strings.Contains(got, "-slices") {
 		t.Error(got)
 	}
 }

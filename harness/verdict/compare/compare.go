@@ -17,7 +17,7 @@ import (
 
 // Options specify how to compare. The zero value is not usable; see [DefaultOptions].
 type Options struct {
-	Confidence float64        // joint confidence of all intervals, between 0 and 1
+	confidence float64        // joint confidence of all intervals, between 0 and 1
 	Margin     float64        // the largest relative difference at which the sides count as the same; must be above 0
 	Rows       *regexp.Regexp // selects benchmark cases by [measured.Row.Name]; nil: all
 	Across     bool           // allows runs from different machines; only their ratios to the baseline are then compared
@@ -26,29 +26,29 @@ type Options struct {
 
 // DefaultOptions specify a joint confidence of 95 % and a margin of 5 %.
 func DefaultOptions() Options {
-	return Options{Confidence: stats.DefaultConfidence, Margin: 0.05}
+	return Options{confidence: stats.DefaultConfidence, Margin: 0.05}
 }
 
-// Share returns the options to use for each of n comparisons, so that all n hold jointly with the confidence of o
+// share returns the options to use for each of n comparisons, so that all n hold jointly with the confidence of o
 // (Bonferroni correction).
-func (o Options) Share(n int) Options {
-	o.Confidence = 1 - (1-o.Confidence)/float64(max(n, 1))
+func (o Options) share(n int) Options {
+	o.confidence = 1 - (1-o.confidence)/float64(max(n, 1))
 	return o
 }
 
-// A Verdict says how B compares with A.
-type Verdict string
+// A change says how B compares with A.
+type change string
 
 // The verdicts.
 const (
-	Slower    Verdict = "slower"
-	Faster    Verdict = "faster"
-	Same      Verdict = "same"      // the difference is within the margin
-	Undecided Verdict = "undecided" // Line.Why gives the reason
+	slower    change = "slower"
+	faster    change = "faster"
+	same      change = "same"      // the difference is within the margin
+	undecided change = "undecided" // caseLine.Why gives the reason
 )
 
-// A Side describes A or B in a comparison.
-type Side struct {
+// A runSide describes A or B in a comparison.
+type runSide struct {
 	File    string    `json:"file,omitempty"` // set by the caller
 	Variant string    `json:"variant,omitempty"`
 	Machine string    `json:"machine"` // the machine's fingerprint
@@ -56,34 +56,34 @@ type Side struct {
 	Partial bool      `json:"partial,omitempty"`
 }
 
-// A Comparison is the result of comparing two sides.
-type Comparison struct {
-	A      Side `json:"a"`
-	B      Side `json:"b"`
-	Paired bool `json:"paired"` // samples of the same round were compared in pairs
-	// Relative is set if the machines differ. Line.A and Line.B are then ratios to the baseline of the
+// A comparison is the result of comparing two sides.
+type comparison struct {
+	A      runSide `json:"a"`
+	B      runSide `json:"b"`
+	Paired bool    `json:"paired"` // samples of the same round were compared in pairs
+	// Relative is set if the machines differ. caseLine.A and caseLine.B are then ratios to the baseline of the
 	// same run, instead of nanoseconds.
-	Relative   bool     `json:"relative,omitempty"`
-	Confidence float64  `json:"confidence"` // confidence that all intervals of Line.Ratio hold at once
-	Each       float64  `json:"each"`       // confidence of each interval
-	Margin     float64  `json:"margin"`
-	Lines      []Line   `json:"lines"`
-	OnlyA      []string `json:"only_a,omitempty"` // benchmark cases that only one side has
-	OnlyB      []string `json:"only_b,omitempty"`
-	Warnings   []string `json:"warnings,omitempty"`
+	Relative   bool       `json:"relative,omitempty"`
+	Confidence float64    `json:"confidence"` // confidence that all intervals of caseLine.Ratio hold at once
+	Each       float64    `json:"each"`       // confidence of each interval
+	Margin     float64    `json:"margin"`
+	Lines      []caseLine `json:"lines"`
+	OnlyA      []string   `json:"only_a,omitempty"` // benchmark cases that only one side has
+	OnlyB      []string   `json:"only_b,omitempty"`
+	Warnings   []string   `json:"warnings,omitempty"`
 
-	GoTest   bool     `json:"go_test,omitempty"`  // made by [Outputs]
+	GoTest   bool     `json:"go_test,omitempty"`  // made by [twoOutputs]
 	Problems []string `json:"problems,omitempty"` // failures, violations and damage that a file shows
 }
 
-// A Line compares one benchmark case on the two sides.
-type Line struct {
+// A caseLine compares one benchmark case on the two sides.
+type caseLine struct {
 	Row      string  `json:"row"`      // the case's name, without the part in which the sides differ
 	Workload string  `json:"workload"` // the workload's name with its parameters
 	Variant  string  `json:"variant,omitempty"`
 	Threads  int     `json:"threads"`
 	Mode     string  `json:"mode"`
-	A        float64 `json:"a"` // median ns/op per worker, or a ratio if Comparison.Relative is set; 0 if external load affected every sample
+	A        float64 `json:"a"` // median ns/op per worker, or a ratio if comparison.Relative is set; 0 if external load affected every sample
 	B        float64 `json:"b"`
 	Ratio    float64 `json:"ratio"`   // B/A, or the median of the paired ratios; 0 if there is none
 	Lo       float64 `json:"lo"`      // confidence interval of Ratio
@@ -96,27 +96,27 @@ type Line struct {
 	// Allocations per op, or -1 if unknown. They are counted exactly, so they have no noise.
 	AllocsA float64 `json:"allocs_a"`
 	AllocsB float64 `json:"allocs_b"`
-	Verdict Verdict `json:"verdict"`
-	Why     string  `json:"why,omitempty"` // the reason, if the verdict is Undecided
+	Verdict change  `json:"verdict"`
+	Why     string  `json:"why,omitempty"` // the reason, if the verdict is undecided
 
-	// The following fields are set only by [Outputs]. That function leaves Threads and Mode empty, and
+	// The following fields are set only by [twoOutputs]. That function leaves Threads and Mode empty, and
 	// leaves Lo and Hi 0 if there is no interval.
 	Package string      `json:"package,omitempty"`
 	Bytes   *[2]float64 `json:"bytes,omitempty"` // median B/op of A and B; -1 if unknown
 	Unit    string      `json:"unit,omitempty"`  // of A and B, if it is not ns/op
 }
 
-// ErrNothing is wrapped by the error if the sides have no benchmark case in common.
-var ErrNothing = errors.New("nothing to compare")
+// errNothing is wrapped by the error if the sides have no benchmark case in common.
+var errNothing = errors.New("nothing to compare")
 
-// ErrMachines is wrapped by the error for runs from different machines.
-var ErrMachines = errors.New("measured on different machines")
+// errMachines is wrapped by the error for runs from different machines.
+var errMachines = errors.New("measured on different machines")
 
-// Variants compares the variants a and b of one run on each benchmark case, using paired samples.
-func Variants(r *measured.Run, a, b string, o Options) (*Comparison, error) {
+// twoVariants compares the variants a and b of one run on each benchmark case, using paired samples.
+func twoVariants(r *measured.Run, a, b string, o Options) (*comparison, error) {
 	for _, v := range []string{a, b} {
 		if !slices.ContainsFunc(r.Rows, func(row measured.Row) bool { return row.Variant == v && len(row.Slices) > 0 }) {
-			return nil, fmt.Errorf("%w: the run has no results for %s; it has %s", ErrNothing, v, cmp.Or(format.First(r.Variants(), 20), "none"))
+			return nil, fmt.Errorf("%w: the run has no results for %s; it has %s", errNothing, v, cmp.Or(format.First(r.Variants(), 20), "none"))
 		}
 	}
 	c := newComparison(r, r, o)
@@ -128,9 +128,9 @@ func Variants(r *measured.Run, a, b string, o Options) (*Comparison, error) {
 		return ""
 	}, a, b)
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("%w: %s and %s have no benchmark case in common%s", ErrNothing, a, b, o.among())
+		return nil, fmt.Errorf("%w: %s and %s have no benchmark case in common%s", errNothing, a, b, o.among())
 	}
-	c.Each = 1 - (1-o.Confidence)/float64(len(rows))
+	c.Each = 1 - (1-o.confidence)/float64(len(rows))
 	for _, m := range rows {
 		l := newLine(m.a, m.b)
 		l.Row, l.Variant = without(m.a), ""
@@ -142,13 +142,13 @@ func Variants(r *measured.Run, a, b string, o Options) (*Comparison, error) {
 	return c, nil
 }
 
-// Runs compares two runs, case by case. The error wraps [ErrMachines] if their machines differ and
+// twoRuns compares two runs, case by case. The error wraps [errMachines] if their machines differ and
 // o does not permit that.
-func Runs(a, b *measured.Run, o Options) (*Comparison, error) {
+func twoRuns(a, b *measured.Run, o Options) (*comparison, error) {
 	c := newComparison(a, b, o)
 	if a.Env.Differences(b.Env) != nil {
 		if !o.Across {
-			return nil, fmt.Errorf("%w: %s", ErrMachines, difference(a.Env, b.Env))
+			return nil, fmt.Errorf("%w: %s", errMachines, difference(a.Env, b.Env))
 		}
 		c.Relative = true
 		c.Warnings = append(c.Warnings, fmt.Sprintf("Different machines: only ratios to %s are compared, and a difference may come from the machines: %s.", measured.Baseline, difference(a.Env, b.Env)))
@@ -164,9 +164,9 @@ func Runs(a, b *measured.Run, o Options) (*Comparison, error) {
 		return row.Name()
 	}, "", "")
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("%w: the runs have no benchmark case in common%s", ErrNothing, o.among())
+		return nil, fmt.Errorf("%w: the runs have no benchmark case in common%s", errNothing, o.among())
 	}
-	c.Each = 1 - (1-o.Confidence)/float64(len(rows))
+	c.Each = 1 - (1-o.confidence)/float64(len(rows))
 	mostMoved, driftKnown := [2]float64{1, 1}, false
 	for _, m := range rows {
 		l := newLine(m.a, m.b)
@@ -192,7 +192,7 @@ func Runs(a, b *measured.Run, o Options) (*Comparison, error) {
 		}
 		l.judge(c, "samples of each side")
 		if !known {
-			l.Verdict, l.Why = Undecided, "the runs share no reference case, so the machine's drift between them is unknown"
+			l.Verdict, l.Why = undecided, "the runs share no reference case, so the machine's drift between them is unknown"
 		}
 		if !c.Relative {
 			l.requireEqualCPUs(m.a, a.Procs(), b.Procs())
@@ -209,11 +209,11 @@ func Runs(a, b *measured.Run, o Options) (*Comparison, error) {
 	return c, nil
 }
 
-func newComparison(a, b *measured.Run, o Options) *Comparison {
-	side := func(r *measured.Run) Side {
-		return Side{Machine: r.Env.Fingerprint(), Started: r.Started, Partial: r.Partial}
+func newComparison(a, b *measured.Run, o Options) *comparison {
+	side := func(r *measured.Run) runSide {
+		return runSide{Machine: r.Env.Fingerprint(), Started: r.Started, Partial: r.Partial}
 	}
-	return &Comparison{A: side(a), B: side(b), Confidence: o.Confidence, Margin: o.Margin}
+	return &comparison{A: side(a), B: side(b), Confidence: o.confidence, Margin: o.Margin}
 }
 
 // A matched is a row and its counterpart.
@@ -222,7 +222,7 @@ type matched struct{ a, b *measured.Row }
 // match finds the rows that have slices on both sides, in the order of a's; of a
 // variant if one is named. key is equal for counterparts, and empty for what is not
 // compared. What has no counterpart is noted.
-func (c *Comparison) match(a, b *measured.Run, o Options, key func(*measured.Row) string, variantA, variantB string) (rows []matched) {
+func (c *comparison) match(a, b *measured.Run, o Options, key func(*measured.Row) string, variantA, variantB string) (rows []matched) {
 	index := func(r *measured.Run, variant string) (map[string]*measured.Row, []string) {
 		of, names := map[string]*measured.Row{}, []string(nil)
 		for i := range r.Rows {
@@ -253,12 +253,12 @@ func (c *Comparison) match(a, b *measured.Run, o Options, key func(*measured.Row
 }
 
 // requireEqualWork withdraws the verdict if one side replayed only part of a trace, or had shorter samples.
-func (l *Line) requireEqualWork(m matched) {
+func (l *caseLine) requireEqualWork(m matched) {
 	if lacks := append(m.a.Lacks(m.b), m.b.Lacks(m.a)...); len(lacks) > 0 {
-		l.Verdict, l.Why = Undecided, "one side skips part of the work for lack of "+format.List(lacks, "and")
+		l.Verdict, l.Why = undecided, "one side skips part of the work for lack of "+format.List(lacks, "and")
 	}
 	if slices.ContainsFunc(slices.Concat(m.a.Slices, m.b.Slices), func(s measured.Slice) bool { return s.Capped }) {
-		l.Verdict, l.Why = Undecided, "the memory cap ended samples early: shorten hold, or raise -memory-cap"
+		l.Verdict, l.Why = undecided, "the memory cap ended samples early: shorten hold, or raise -memory-cap"
 	}
 }
 
@@ -270,8 +270,8 @@ func (o Options) among() string {
 	return fmt.Sprintf(" that matches -row %q; leave -row out to see all", o.Rows)
 }
 
-func newLine(a, b *measured.Row) Line {
-	return Line{
+func newLine(a, b *measured.Row) caseLine {
+	return caseLine{
 		Workload: a.FullName(), Variant: a.Variant, Threads: a.Threads, Mode: a.Mode(),
 		AllocsA: a.AllocsPerOp, AllocsB: b.AllocsPerOp,
 	}
@@ -279,7 +279,7 @@ func newLine(a, b *measured.Row) Line {
 
 // judge decides. A line has no verdict of another kind with fewer samples than its
 // interval takes.
-func (l *Line) judge(c *Comparison, what string) {
+func (l *caseLine) judge(c *comparison, what string) {
 	need := stats.Need(c.Each)
 	if !c.Paired {
 		need = stats.Need(1 - (1-c.Each)/2)
@@ -287,23 +287,23 @@ func (l *Line) judge(c *Comparison, what string) {
 	margin := 1 + c.Margin
 	switch {
 	case l.N < need:
-		l.Verdict, l.Why = Undecided, fmt.Sprintf("need at least %d %s without external load for a %s interval, have %d", need, what, stats.Percent(c.Each), l.N)
+		l.Verdict, l.Why = undecided, fmt.Sprintf("need at least %d %s without external load for a %s interval, have %d", need, what, stats.Percent(c.Each), l.N)
 		if l.Dropped > 0 {
 			l.Why += fmt.Sprintf(" of %d", l.N+l.Dropped)
 		}
 	case l.Lo >= 1/margin && l.Hi <= margin:
-		l.Verdict = Same
+		l.Verdict = same
 	case l.Lo > 1:
-		l.Verdict = Slower
+		l.Verdict = slower
 	case l.Hi < 1:
-		l.Verdict = Faster
+		l.Verdict = faster
 	default:
-		l.Verdict, l.Why = Undecided, fmt.Sprintf("the interval contains 1 and extends beyond the margin of %g %%", 100*c.Margin)
+		l.Verdict, l.Why = undecided, fmt.Sprintf("the interval contains 1 and extends beyond the margin of %g %%", 100*c.Margin)
 	}
 }
 
 // Count returns how many lines have the verdict.
-func (c *Comparison) Count(v Verdict) (n int) {
+func (c *comparison) Count(v change) (n int) {
 	for _, l := range c.Lines {
 		if l.Verdict == v {
 			n++
@@ -314,11 +314,11 @@ func (c *Comparison) Count(v Verdict) (n int) {
 
 // Complete reports whether every benchmark case is on both sides and was decided, and there are no
 // Problems.
-func (c *Comparison) Complete() bool {
-	return c.Count(Undecided) == 0 && len(c.OnlyA)+len(c.OnlyB)+len(c.Problems) == 0
+func (c *comparison) Complete() bool {
+	return c.Count(undecided) == 0 && len(c.OnlyA)+len(c.OnlyB)+len(c.Problems) == 0
 }
 
-func (c *Comparison) warn(runs ...*measured.Run) {
+func (c *comparison) warn(runs ...*measured.Run) {
 	variants := []string{c.A.Variant, c.B.Variant}
 	for _, l := range c.Lines {
 		variants = append(variants, l.Variant)
@@ -350,7 +350,7 @@ func (c *Comparison) warn(runs ...*measured.Run) {
 	c.warnDependent()
 }
 
-func (c *Comparison) warnDependent() {
+func (c *comparison) warnDependent() {
 	// Independent ratios correlate by 2 / sqrt(n) at most, as a rule.
 	dependent := 0
 	for _, l := range c.Lines {
@@ -364,12 +364,12 @@ func (c *Comparison) warnDependent() {
 }
 
 // requireEqualCPUs withdraws the verdict of a case that lacked CPUs in one run, and had more in the other.
-func (l *Line) requireEqualCPUs(row *measured.Row, a, b int) {
+func (l *caseLine) requireEqualCPUs(row *measured.Row, a, b int) {
 	busy := row.Threads
 	if row.Facts.Kind == measured.KindStore {
 		busy++ // the vacuum
 	}
 	if a != b && busy > min(a, b) {
-		l.Verdict, l.Why = Undecided, fmt.Sprintf("the runs had %d and %d CPUs: measure both anew alike", a, b)
+		l.Verdict, l.Why = undecided, fmt.Sprintf("the runs had %d and %d CPUs: measure both anew alike", a, b)
 	}
 }

@@ -61,7 +61,7 @@ func TestVariants(t *testing.T) {
 		row("alone", "new", 1, 7), row("w", "third", 1, times(9, 10)...),
 		measured.Row{Workload: "empty", Variant: "old", Threads: 1},
 	)
-	c, err := Variants(r, "old", "new", DefaultOptions())
+	c, err := twoVariants(r, "old", "new", DefaultOptions())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,10 +69,10 @@ func TestVariants(t *testing.T) {
 		t.Fatalf("%+v: want 4 paired lines, each at 1 - .05 / 4", c)
 	}
 	for i, want := range []struct {
-		verdict Verdict
+		verdict change
 		ratio   float64
 		n       int
-	}{{Slower, 1.2, 10}, {Faster, 0.5, 10}, {Same, 1.01, 10}, {Undecided, 2, 6}} {
+	}{{slower, 1.2, 10}, {faster, 0.5, 10}, {same, 1.01, 10}, {undecided, 2, 6}} {
 		l := c.Lines[i]
 		if l.Verdict != want.verdict || math.Abs(l.Ratio-want.ratio) > 1e-9 || l.N != want.n {
 			t.Errorf("%+v: want %+v: the drift is the same on both sides", l, want)
@@ -90,15 +90,15 @@ func TestVariants(t *testing.T) {
 
 	o := DefaultOptions()
 	o.Disturbed, o.Rows = true, regexp.MustCompile(`^U/`)
-	if c, err := Variants(r, "old", "new", o); err != nil || len(c.Lines) != 1 || c.Lines[0].Verdict != Slower || !c.Complete() {
+	if c, err := twoVariants(r, "old", "new", o); err != nil || len(c.Lines) != 1 || c.Lines[0].Verdict != slower || !c.Complete() {
 		t.Errorf("with what was disturbed, u alone: %+v, %v", c, err)
 	}
 	for _, pair := range [][2]string{{"old", "none"}, {"third", "old2"}} {
-		if _, err := Variants(r, pair[0], pair[1], o); !errors.Is(err, ErrNothing) || !strings.Contains(err.Error(), "it has old, new, third") {
+		if _, err := twoVariants(r, pair[0], pair[1], o); !errors.Is(err, errNothing) || !strings.Contains(err.Error(), "it has old, new, third") {
 			t.Errorf("%s: %v", pair, err)
 		}
 	}
-	if _, err := Variants(r, "third", "new", o); !errors.Is(err, ErrNothing) {
+	if _, err := twoVariants(r, "third", "new", o); !errors.Is(err, errNothing) {
 		t.Errorf("no row in common: %v", err)
 	}
 }
@@ -119,11 +119,11 @@ func TestRuns(t *testing.T) {
 		row("w", "v", 1, steady(150)...), row("w", "v", 2, steady(150)...), row("w", "u", 1, steady(101)...), row("few", "v", 1, 50, 50),
 	)
 	b.Partial = true
-	c, err := Runs(a, b, DefaultOptions())
+	c, err := twoRuns(a, b, DefaultOptions())
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, want := range []Verdict{Slower, Undecided, Same, Undecided} {
+	for i, want := range []change{slower, undecided, same, undecided} {
 		if got := c.Lines[i]; got.Verdict != want {
 			t.Errorf("%+v: want %s", got, want)
 		}
@@ -156,11 +156,11 @@ func TestNeverTogether(t *testing.T) {
 	if alone.Slices[0].Contaminated() != "" {
 		t.Fatal("it is disturbed too: this test shows nothing")
 	}
-	c, err := Variants(run(row("w", "old", 2, times(1, 10)...), alone), "old", "new", DefaultOptions())
+	c, err := twoVariants(run(row("w", "old", 2, times(1, 10)...), alone), "old", "new", DefaultOptions())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if l := c.Lines[0]; l.N != 0 || l.Dropped != 10 || l.Verdict != Undecided {
+	if l := c.Lines[0]; l.N != 0 || l.Dropped != 10 || l.Verdict != undecided {
 		t.Errorf("%+v; want all pairs dropped", l)
 	}
 }
@@ -171,14 +171,14 @@ func TestNoReference(t *testing.T) {
 	a := run(row(measured.FetchAdd, measured.Reference, 1, 5, 5, 5), row("w", "v", 1, times(1, 20)...))
 	b := run(row("w", "v", 1, times(2, 20)...))
 	b.Partial = true
-	c, err := Runs(a, b, DefaultOptions())
+	c, err := twoRuns(a, b, DefaultOptions())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if w := c.Warnings[0]; !strings.HasPrefix(w, "Not paired") || strings.Contains(w, "changed by") {
 		t.Errorf("the drift was not measured, but the warning is %q", w)
 	}
-	if l := c.Lines[0]; l.Verdict != Undecided || !strings.Contains(l.Why, "the runs share no reference case") {
+	if l := c.Lines[0]; l.Verdict != undecided || !strings.Contains(l.Why, "the runs share no reference case") {
 		t.Errorf("%+v; want undecided, whatever the times", l)
 	}
 }
@@ -187,29 +187,29 @@ func TestAcross(t *testing.T) {
 	a := run(row("w", measured.Baseline, 1, times(1, 12)...), row("w", "v", 1, times(0.5, 12)...), row("x", "v", 1, times(1, 12)...))
 	b := run(row("w", measured.Baseline, 1, times(10, 12)...), row("w", "v", 1, times(8, 12)...), row("x", "v", 1, times(1, 12)...))
 	b.Env.Governor, b.Env.CPU = "performance", "y"
-	if _, err := Runs(a, b, DefaultOptions()); !errors.Is(err, ErrMachines) || !strings.Contains(err.Error(), "cpu: x, y, governor: , performance") {
+	if _, err := twoRuns(a, b, DefaultOptions()); !errors.Is(err, errMachines) || !strings.Contains(err.Error(), "cpu: x, y, governor: , performance") {
 		t.Errorf("two machines, not asked for: %v", err)
 	}
 	o := DefaultOptions()
 	o.Across = true
-	c, err := Runs(a, b, o)
+	c, err := twoRuns(a, b, o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !c.Relative || len(c.Lines) != 2 {
 		t.Fatalf("%+v: want the rows of v", c)
 	}
-	if l := c.Lines[0]; l.Verdict != Slower || math.Abs(l.A-0.5) > 1e-9 || math.Abs(l.B-0.8) > 1e-9 || math.Abs(l.Ratio-1.6) > 1e-9 {
+	if l := c.Lines[0]; l.Verdict != slower || math.Abs(l.A-0.5) > 1e-9 || math.Abs(l.B-0.8) > 1e-9 || math.Abs(l.Ratio-1.6) > 1e-9 {
 		t.Errorf("%+v: want ratios to the baseline, .5 and .8, and no times", l)
 	}
-	if l := c.Lines[1]; l.Verdict != Undecided || l.N != 0 {
+	if l := c.Lines[1]; l.Verdict != undecided || l.N != 0 {
 		t.Errorf("%+v: there is no baseline to take ratios to", l)
 	}
 	if !strings.Contains(strings.Join(c.Warnings, " "), "Different machines") {
 		t.Errorf("%q", c.Warnings)
 	}
 	var out bytes.Buffer
-	if err := Write(&out, c); err != nil || strings.Contains(out.String(), "ns/op") || !strings.Contains(out.String(), "÷rwmutex") {
+	if err := write(&out, c); err != nil || strings.Contains(out.String(), "ns/op") || !strings.Contains(out.String(), "÷rwmutex") {
 		t.Errorf("absolute times across machines: %v\n%s", err, out.String())
 	}
 }
@@ -239,11 +239,11 @@ func TestNoDifference(t *testing.T) {
 	}
 	o := DefaultOptions()
 	o.Margin = 1e-9 // no row is the same
-	names := func(c *Comparison, err error) int {
+	names := func(c *comparison, err error) int {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if c.Count(Slower)+c.Count(Faster) > 0 {
+		if c.Count(slower)+c.Count(faster) > 0 {
 			return 1
 		}
 		return 0
@@ -251,10 +251,10 @@ func TestNoDifference(t *testing.T) {
 	paired, unpaired, mutant := 0, 0, 0
 	for range runs {
 		a, b := measure(), measure()
-		paired += names(Variants(a, "old", "new", o))
-		unpaired += names(Runs(a, b, o))
+		paired += names(twoVariants(a, "old", "new", o))
+		unpaired += names(twoRuns(a, b, o))
 		b.Rows[0] = a.Rows[0]
-		mutant += names(Runs(a, b, o))
+		mutant += names(twoRuns(a, b, o))
 	}
 	t.Logf("of %d comparisons of equal sides name a row: %d in pairs, %d of two runs, %d of the mutant", runs, paired, unpaired, mutant)
 	// 100 fair comparisons name a row more than 12 times once in 1000.
@@ -278,11 +278,11 @@ func TestFindsDifference(t *testing.T) {
 			drift = 0.9*drift + 0.05*rng.NormFloat64()
 			a, b = append(a, 100*math.Exp(drift+0.05*rng.NormFloat64())), append(b, 112*math.Exp(drift+0.05*rng.NormFloat64()))
 		}
-		c, err := Variants(run(row("w", "old", 1, a...), row("w", "new", 1, b...)), "old", "new", DefaultOptions())
+		c, err := twoVariants(run(row("w", "old", 1, a...), row("w", "new", 1, b...)), "old", "new", DefaultOptions())
 		if err != nil {
 			t.Fatal(err)
 		}
-		found += c.Count(Slower)
+		found += c.Count(slower)
 	}
 	if found < 190 {
 		t.Errorf("seed %d: 12 %% slower was found in %d of %d comparisons", seed, found, runs)
@@ -296,12 +296,12 @@ func TestWrite(t *testing.T) {
 	)
 	r.Rows[0].AllocsPerOp, r.Rows[2].GC = 2, "ballast"
 	r.Rows[3].GC = "ballast"
-	c, err := Variants(r, "old", "new", DefaultOptions())
+	c, err := twoVariants(r, "old", "new", DefaultOptions())
 	if err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := Write(&out, c); err != nil {
+	if err := write(&out, c); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
@@ -324,7 +324,7 @@ func TestUnmatchedModelIsLabelled(t *testing.T) {
 	old := run(row("txn", "epoch", 1, times(1, 20)...))
 	newer := run(row("txn", "epoch", 1, times(1, 20)...), row("txn", "procarray", 1, times(1, 20)...))
 	newer.Designs = evidence.Designs{{Variant: "procarray", Models: "PostgreSQL 14"}}
-	c, err := Runs(old, newer, Options{Confidence: 0.95, Margin: 0.05})
+	c, err := twoRuns(old, newer, Options{confidence: 0.95, Margin: 0.05})
 	if err != nil {
 		t.Fatal(err)
 	}

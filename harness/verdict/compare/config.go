@@ -77,7 +77,7 @@ func (p *outputParser) setKey(key, value string) {
 func (p *outputParser) nextIndex() int { return len(p.samples) + len(p.current) }
 
 // changedKeys returns the keys that are set between the first and the last of the samples.
-func (out *Output) changedKeys(samples []sample) (keys []string) {
+func (out *testOutput) changedKeys(samples []sample) (keys []string) {
 	for key, h := range out.config {
 		if len(samples) > 1 && h.changesUpTo(samples[0].index) != h.changesUpTo(samples[len(samples)-1].index) {
 			keys = append(keys, key)
@@ -92,7 +92,7 @@ func (out *Output) changedKeys(samples []sample) (keys []string) {
 // A varying key separates the results, unless it is evidently log text of go test: a running
 // benchmark printed it, and it does not describe whole runs in the same way in both files; or,
 // like a seed, it never has the same value twice.
-func varyingKeys(a, b *Output, ofA, ofB []sample) (separating, logged []string) {
+func varyingKeys(a, b *testOutput, ofA, ofB []sample) (separating, logged []string) {
 	for _, key := range sortedSet(append(a.changedKeys(ofA), b.changedKeys(ofB)...)) {
 		x, withinA := a.config[key].values(ofA)
 		y, withinB := b.config[key].values(ofB)
@@ -112,7 +112,7 @@ func varyingKeys(a, b *Output, ofA, ofB []sample) (separating, logged []string) 
 }
 
 // label returns the sample's values of the keys, as a suffix for the name of its case.
-func (out *Output) label(s sample, keys []string) string {
+func (out *testOutput) label(s sample, keys []string) string {
 	var b strings.Builder
 	for _, key := range keys {
 		if value := out.config[key].valueAt(s.index); value != "" {

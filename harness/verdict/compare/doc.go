@@ -17,9 +17,9 @@
 // # The verdict
 //
 // All intervals hold jointly with the given confidence (95 %), so each is widened for the number
-// of benchmark cases (Bonferroni). A case is [Same] if the interval of its ratio B/A lies within
-// the margin (5 %) around 1, [Slower] or [Faster] if the interval excludes 1, and otherwise
-// [Undecided]; more samples may decide it. A sample affected by external load is dropped together
+// of benchmark cases (Bonferroni). A case is "same" if the interval of its ratio B/A lies within
+// the margin (5 %) around 1, "slower" or "faster" if the interval excludes 1, and otherwise
+// "undecided"; more samples may decide it. A sample affected by external load is dropped together
 // with the other sample of its pair, by a rule that does not use the measured times.
 //
 // # Outputs of go test

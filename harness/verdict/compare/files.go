@@ -32,10 +32,10 @@ func (cfg Config) files(a, b string, o Options) (none Finding, err error) {
 	case o.Across || o.Disturbed:
 		err = errors.New("-across and -disturbed do not apply to the output of go test: leave them out")
 	default:
-		c.Comparison, err = Outputs(outA, outB, o)
+		c.comparison, err = twoOutputs(outA, outB, o)
 	}
 	switch {
-	case errors.Is(err, ErrMachines):
+	case errors.Is(err, errMachines):
 		return none, fmt.Errorf("%w; %s", err, remedy)
 	case err != nil:
 		return none, err
@@ -46,7 +46,7 @@ func (cfg Config) files(a, b string, o Options) (none Finding, err error) {
 
 // readMeasurements returns a run or the output of go test, according to the file's content.
 // It reads the file once, so that it may be a pipe.
-func readMeasurements(path string) (*measured.Run, *Output, error) {
+func readMeasurements(path string) (*measured.Run, *testOutput, error) {
 	var besideErr error
 	ext := textfile.Ext(path)
 	if ext == ".bench" { // stands for the run in the .json file beside it, if there is one
@@ -64,7 +64,7 @@ func readMeasurements(path string) (*measured.Run, *Output, error) {
 		run, err := result.Decode(path, text)
 		return run, nil, err
 	}
-	out, err := ParseOutput(string(text))
+	out, err := parseOutput(string(text))
 	switch {
 	case bytes.HasPrefix(text, []byte("# xbench ")):
 		if err = besideErr; err == nil {

@@ -14,8 +14,8 @@ import (
 	"xidlab/internal/limit"
 )
 
-// Output is the parsed output of go test -bench.
-type Output struct {
+// testOutput is the parsed output of go test -bench.
+type testOutput struct {
 	samples  []sample
 	problems []string // failures and damage that may have cost whole benchmarks
 	config   map[string]keyHistory
@@ -26,7 +26,7 @@ type Output struct {
 // A sample is one result line, or the reason why it is missing.
 type sample struct {
 	pkg, name string
-	index     int // in Output.samples
+	index     int // in testOutput.samples
 	run       int // index of the first sample of this run of the package
 	machine   [len(machineKeys)]string
 	values    map[string]float64 // by unit, as printed, but sec/op as ns/op
@@ -57,14 +57,14 @@ var (
 	procsSuffix    = regexp.MustCompile(`-(\d+)$`)
 )
 
-// ParseOutput reads the output of go test -bench, with or without -v or -json, a CI log that
+// parseOutput reads the output of go test -bench, with or without -v or -json, a CI log that
 // contains it, or another file in the Go benchmark data format.
 // It returns an error if the text names no benchmark.
-func ParseOutput(text string) (*Output, error) {
+func parseOutput(text string) (*testOutput, error) {
 	if strings.Contains(strings.TrimSpace(text), "\n") && json.Valid([]byte(text)) {
 		return nil, errors.New("one JSON document, but go test -json writes an event on each line")
 	}
-	p := outputParser{Output: Output{config: map[string]keyHistory{}}, outerConfig: map[string]string{}}
+	p := outputParser{testOutput: testOutput{config: map[string]keyHistory{}}, outerConfig: map[string]string{}}
 	if err := new(textSize).add(text); err != nil {
 		return nil, err
 	}
@@ -84,7 +84,7 @@ func ParseOutput(text string) (*Output, error) {
 	}
 	switch {
 	case len(p.samples) > 0:
-		return &p.Output, nil
+		return &p.testOutput, nil
 	case len(p.problems) > 0:
 		return nil, fmt.Errorf("no benchmark results (%s)", p.problems[0])
 	}
@@ -110,7 +110,7 @@ func (s *textSize) add(text string) error {
 func isLineEnd(r rune) bool { return r == '\n' || r == '\r' }
 
 type outputParser struct {
-	Output
+	testOutput
 	reader    benchfmt.Reader
 	machine   [len(machineKeys)]string
 	pkg       string

@@ -10,7 +10,7 @@ import (
 func TestLinesInsideEventsCount(t *testing.T) {
 	defer func(old limit.Limit) { limit.Lines = old }(limit.Lines)
 	limit.Lines = limit.Limit{Most: 1}
-	if _, err := ParseOutput(`{"Action":"output","Output":"a\nb\n"}`); !errors.Is(err, limit.ErrExceeded) {
+	if _, err := parseOutput(`{"Action":"output","Output":"a\nb\n"}`); !errors.Is(err, limit.ErrExceeded) {
 		t.Error(err)
 	}
 }

@@ -13,19 +13,19 @@ import (
 	"xidlab/internal/stats"
 )
 
-// Outputs compares two outputs of go test -bench by time, and by each unit that a Unit line gives a
-// direction or declares exact; [Slower] then means worse. The runs are unpaired and have no
-// reference cases, so a case is [Slower] or [Faster] only if its whole interval lies beyond the
-// margin. Options.Across and Options.Disturbed do not apply. The error wraps [ErrMachines] or
-// [ErrNothing].
-func Outputs(a, b *Output, o Options) (*Comparison, error) {
-	c := &Comparison{GoTest: true, Confidence: o.Confidence, Margin: o.Margin, Warnings: []string{
+// twoOutputs compares two outputs of go test -bench by time, and by each unit that a Unit line gives a
+// direction or declares exact; [slower] then means worse. The runs are unpaired and have no
+// reference cases, so a case is [slower] or [faster] only if its whole interval lies beyond the
+// margin. Options.Across and Options.Disturbed do not apply. The error wraps [errMachines] or
+// [errNothing].
+func twoOutputs(a, b *testOutput, o Options) (*comparison, error) {
+	c := &comparison{GoTest: true, Confidence: o.confidence, Margin: o.Margin, Warnings: []string{
 		"The runs are unpaired: a change in machine load between them looks like a change in the code. For paired measurements use xbench gate -pkg.",
 	}}
 	if err := c.sameMachine(a, b); err != nil {
 		return nil, err
 	}
-	for i, out := range []*Output{a, b} {
+	for i, out := range []*testOutput{a, b} {
 		seen := map[string]bool{}
 		for _, problem := range out.problems {
 			if !seen[problem] {
@@ -54,7 +54,7 @@ func Outputs(a, b *Output, o Options) (*Comparison, error) {
 	}
 	c.OnlyB = slices.DeleteFunc(namesB, func(name string) bool { return rowsA[name] != nil })
 	if len(common) == 0 {
-		return nil, fmt.Errorf("%w: %s", ErrNothing, format.Line(c.whyNothing(separated)))
+		return nil, fmt.Errorf("%w: %s", errNothing, format.Line(c.whyNothing(separated)))
 	}
 	c.judgeCases(common, rowsA, rowsB, c.mergeUnits(a, b), o)
 	c.warnDependent()
@@ -62,7 +62,7 @@ func Outputs(a, b *Output, o Options) (*Comparison, error) {
 }
 
 // separatingKeys returns the configuration keys that divide each benchmark into cases.
-func (c *Comparison) separatingKeys(a, b *Output, withPackage bool) map[string][]string {
+func (c *comparison) separatingKeys(a, b *testOutput, withPackage bool) map[string][]string {
 	namesA, rowsA := a.rows(withPackage, nil, Options{})
 	namesB, rowsB := b.rows(withPackage, nil, Options{})
 	keys := map[string][]string{}
@@ -78,7 +78,7 @@ func (c *Comparison) separatingKeys(a, b *Output, withPackage bool) map[string][
 }
 
 // judgeCases adds a line for each metric of the named cases.
-func (c *Comparison) judgeCases(names []string, a, b map[string][]sample, units benchfmt.UnitMetadataMap, o Options) {
+func (c *comparison) judgeCases(names []string, a, b map[string][]sample, units benchfmt.UnitMetadataMap, o Options) {
 	metrics := map[string][]metric{}
 	var unjudged []string
 	intervals := 0
@@ -91,7 +91,7 @@ func (c *Comparison) judgeCases(names []string, a, b map[string][]sample, units 
 			}
 		}
 	}
-	c.Each = o.Share(intervals).Confidence
+	c.Each = o.share(intervals).confidence
 	test := newRankSum(c.Each)
 	for _, name := range names {
 		for _, m := range metrics[name] {
@@ -103,7 +103,7 @@ func (c *Comparison) judgeCases(names []string, a, b map[string][]sample, units 
 	}
 }
 
-func (c *Comparison) whyNothing(separated string) string {
+func (c *comparison) whyNothing(separated string) string {
 	remedy := "run the same benchmarks with the same -cpu"
 	switch {
 	case len(c.OnlyA)+len(c.OnlyB) == 0:
@@ -118,13 +118,13 @@ func (c *Comparison) whyNothing(separated string) string {
 }
 
 // sameMachine fills in the machine of each side, and fails if any two samples disagree on it.
-func (c *Comparison) sameMachine(a, b *Output) error {
+func (c *comparison) sameMachine(a, b *testOutput) error {
 	var ofA, ofB, unknown []string
 	for i, key := range machineKeys {
 		field := func(s sample) string { return s.machine[i] }
 		x, y := a.distinct(field), b.distinct(field)
 		if len(slices.Compact(slices.Concat(x, y))) > 1 {
-			return fmt.Errorf("%w: %s is %q in A and %q in B", ErrMachines, key, strings.Join(x, ", "), strings.Join(y, ", "))
+			return fmt.Errorf("%w: %s is %q in A and %q in B", errMachines, key, strings.Join(x, ", "), strings.Join(y, ", "))
 		}
 		if len(x) == 0 || len(y) == 0 {
 			unknown = append(unknown, key)
@@ -139,7 +139,7 @@ func (c *Comparison) sameMachine(a, b *Output) error {
 }
 
 // distinct returns the nonempty values of a field, sorted.
-func (out *Output) distinct(field func(sample) string) []string {
+func (out *testOutput) distinct(field func(sample) string) []string {
 	set := map[string]bool{}
 	for _, s := range out.samples {
 		set[field(s)] = true
@@ -149,7 +149,7 @@ func (out *Output) distinct(field func(sample) string) []string {
 }
 
 // rows groups the selected samples by benchmark and by its keys, in order of appearance.
-func (out *Output) rows(withPackage bool, keys map[string][]string, o Options) (names []string, rows map[string][]sample) {
+func (out *testOutput) rows(withPackage bool, keys map[string][]string, o Options) (names []string, rows map[string][]sample) {
 	rows = map[string][]sample{}
 	for _, s := range out.samples {
 		short := cmp.Or(strings.TrimPrefix(s.name, "Benchmark"), s.name)

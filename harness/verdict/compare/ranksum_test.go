@@ -15,7 +15,7 @@ func TestRankSumSizes(t *testing.T) {
 		}
 	}
 	for rows, want := range map[int]int{1: 4, 20: 6, 1000: 9} {
-		if got := newRankSum(DefaultOptions().Share(rows).Confidence).need(); got != want {
+		if got := newRankSum(DefaultOptions().share(rows).confidence).need(); got != want {
 			t.Errorf("%d rows need %d samples, want %d", rows, got, want)
 		}
 	}

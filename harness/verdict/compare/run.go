@@ -77,7 +77,7 @@ func (cfg Config) variants(a, b, in string, o Options) (none Finding, err error)
 		}
 	}
 	c, err := withStore(r, r, o, func(r *measured.Run) []measured.Row { return pairedRows(r, a, b) },
-		func(r, _ *measured.Run) (*Comparison, error) { return Variants(r, a, b, o) })
+		func(r, _ *measured.Run) (*comparison, error) { return twoVariants(r, a, b, o) })
 	if err != nil && !(slices.Contains(r.Variants(), a) && slices.Contains(r.Variants(), b)) {
 		return none, fmt.Errorf("%s (-in selects another run): %w", in, err)
 	} else if err != nil {
@@ -97,30 +97,30 @@ func isFile(side string) bool {
 
 // Err is nil if all cases are decided, and B is slower in none. It has the exit code of the worse table.
 func (f Finding) Err() error {
-	if f.Store != nil && f.Count(Slower) == 0 && f.Store.err() != nil {
+	if f.Store != nil && f.Count(slower) == 0 && f.Store.err() != nil {
 		return fmt.Errorf("in the store, %w", f.Store.err())
 	}
 	return f.err()
 }
 
-func (c *Comparison) err() error {
-	if n := c.Count(Slower); n > 0 {
+func (c *comparison) err() error {
+	if n := c.Count(slower); n > 0 {
 		return exit.WithCode(exit.Failed, fmt.Errorf("%d of %d benchmark cases are slower in B", n, len(c.Lines)))
 	}
 	if !c.Complete() {
 		hint := ""
-		if slices.ContainsFunc(c.Lines, func(l Line) bool { return l.Verdict == Undecided && l.Dropped > 0 }) {
+		if slices.ContainsFunc(c.Lines, func(l caseLine) bool { return l.Verdict == undecided && l.Dropped > 0 }) {
 			hint = "; -disturbed includes the samples affected by external load"
 		}
-		few := func(l Line) bool { return l.N+l.Dropped < stats.Need(c.Each) }
-		headline := func(l Line) bool { return !few(l) && strings.Contains(l.Row, "gc=ballast") }
+		few := func(l caseLine) bool { return l.N+l.Dropped < stats.Need(c.Each) }
+		headline := func(l caseLine) bool { return !few(l) && strings.Contains(l.Row, "gc=ballast") }
 		if slices.ContainsFunc(c.Lines, few) && slices.ContainsFunc(c.Lines, headline) {
 			hint = "; -row gc=ballast selects the headline mode, which has more samples"
 		}
 		if len(c.Problems) > 0 {
 			hint = "; problem in " + format.Line(format.First(c.Problems, 1))
 		}
-		return exit.WithCode(exit.Inconclusive, fmt.Errorf("inconclusive: %d of %d benchmark cases are undecided, %d are on one side only%s", c.Count(Undecided), len(c.Lines), len(c.OnlyA)+len(c.OnlyB), hint))
+		return exit.WithCode(exit.Inconclusive, fmt.Errorf("inconclusive: %d of %d benchmark cases are undecided, %d are on one side only%s", c.Count(undecided), len(c.Lines), len(c.OnlyA)+len(c.OnlyB), hint))
 	}
 	return nil
 }
@@ -134,15 +134,15 @@ type Ratio struct {
 
 // Pair compares two rows of a run. Its interval is one of so many that must hold together.
 func Pair(r *measured.Run, a, b *measured.Row, intervals int) (Ratio, error) {
-	o := DefaultOptions().Share(intervals)
+	o := DefaultOptions().share(intervals)
 	o.Rows = regexp.MustCompile("^(?:" + regexp.QuoteMeta(a.Name()) + "|" + regexp.QuoteMeta(b.Name()) + ")$")
-	c, err := Variants(r, b.Variant, a.Variant, o)
+	c, err := twoVariants(r, b.Variant, a.Variant, o)
 	if err != nil {
 		return Ratio{}, err
 	}
 	l := c.Lines[0]
 	ratio := Ratio{Ratio: l.Ratio, Lo: l.Lo, Hi: l.Hi, N: l.N}
-	if l.Verdict == Undecided && l.N < stats.Need(c.Each) {
+	if l.Verdict == undecided && l.N < stats.Need(c.Each) {
 		ratio.TooFew = l.Why
 	}
 	return ratio, nil

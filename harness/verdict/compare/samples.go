@@ -34,7 +34,7 @@ func pairUp(r *measured.Run, a, b *measured.Row, o Options) (p pairs) {
 }
 
 // judgePairs fills in the figures and the verdict of a paired comparison.
-func (l *Line) judgePairs(c *Comparison, p pairs) {
+func (l *caseLine) judgePairs(c *comparison, p pairs) {
 	l.N, l.Dropped = len(p.ratios), p.dropped
 	if l.N > 0 {
 		l.A, l.B = stats.Summarize(p.a).Median, stats.Summarize(p.b).Median
@@ -46,7 +46,7 @@ func (l *Line) judgePairs(c *Comparison, p pairs) {
 
 // samples returns the times per op of a row's undisturbed slices, or, between
 // machines, their ratios to those of the baseline.
-func (c *Comparison) samples(r *measured.Run, row *measured.Row, o Options) (values []float64) {
+func (c *comparison) samples(r *measured.Run, row *measured.Row, o Options) (values []float64) {
 	if c.Relative {
 		plain := measured.Run{Rows: r.Rows} // the two runs may have named different baselines
 		if base := plain.BaselineOf(row); base != nil {

@@ -14,15 +14,15 @@ import (
 // store changes no interval or verdict of the workloads. If -row selects only cases of the store, they
 // are the only table.
 type Finding struct {
-	*Comparison
-	Store *Comparison `json:"store,omitempty"`
+	*comparison
+	Store *comparison `json:"store,omitempty"`
 
 	command []string // of the run whose variants are compared, or nil
 }
 
 // withStore compares two runs, and then the cases that ofStore selects from each.
 func withStore(a, b *measured.Run, o Options, ofStore func(*measured.Run) []measured.Row,
-	judge func(a, b *measured.Run) (*Comparison, error)) (Finding, error) {
+	judge func(a, b *measured.Run) (*comparison, error)) (Finding, error) {
 	part := func(r *measured.Run) *measured.Run {
 		store := r.StoreRun()
 		references := slices.DeleteFunc(slices.Clone(r.Rows), func(row measured.Row) bool {
@@ -35,15 +35,15 @@ func withStore(a, b *measured.Run, o Options, ofStore func(*measured.Run) []meas
 	store, _ := judge(part(a), part(b)) // most runs have no store stage
 	selected := func(row *measured.Row) bool { return o.Rows == nil || o.Rows.MatchString(row.Name()) }
 	switch {
-	case errors.Is(err, ErrNothing) && store != nil:
+	case errors.Is(err, errNothing) && store != nil:
 		if !slices.ContainsFunc(append(a.Measured(), b.Measured()...), selected) {
-			return Finding{Comparison: store}, nil
+			return Finding{comparison: store}, nil
 		}
 		err = fmt.Errorf("%w; -row 'Ycsb|Tpc' compares the store stage", err)
 	case err == nil && (len(a.Store) == 0) != (len(b.Store) == 0):
 		main.Warnings = append(main.Warnings, "Only one run has a store stage, so that is not compared.")
 	}
-	return Finding{Comparison: main, Store: store}, err
+	return Finding{comparison: main, Store: store}, err
 }
 
 // compareRuns leaves out each variant that violated the contract. If -row selects one of its cases, that is a problem.
@@ -63,7 +63,7 @@ func compareRuns(a, b *measured.Run, o Options) (Finding, error) {
 		rows = func(r *measured.Run) []measured.Row { return r.Store }
 	}
 	c, err := withStore(a.Without(a.Failed()), b.Without(b.Failed()), o, rows,
-		func(a, b *measured.Run) (*Comparison, error) { return Runs(a, b, o) })
+		func(a, b *measured.Run) (*comparison, error) { return twoRuns(a, b, o) })
 	if err == nil {
 		c.Problems = append(c.Problems, problems...)
 	} else if problems != nil {
@@ -97,7 +97,7 @@ func latestRows(r *measured.Run) []measured.Row {
 }
 
 func (f Finding) setFiles(a, b string) {
-	for _, c := range []*Comparison{f.Comparison, f.Store} {
+	for _, c := range []*comparison{f.comparison, f.Store} {
 		if c != nil {
 			c.A.File, c.B.File = a, b
 		}

@@ -16,20 +16,20 @@ import (
 const mostUndecided = 8
 
 // listed returns the lines that a table shows.
-func (c *Comparison) listed() []Line {
-	many := c.Count(Undecided) > mostUndecided
-	return slices.DeleteFunc(slices.Clone(c.Lines), func(l Line) bool { return many && l.Verdict == Undecided })
+func (c *comparison) listed() []caseLine {
+	many := c.Count(undecided) > mostUndecided
+	return slices.DeleteFunc(slices.Clone(c.Lines), func(l caseLine) bool { return many && l.Verdict == undecided })
 }
 
-// Write writes the comparison as text: a table for each mode, followed by the reasons for undecided
+// write writes the comparison as text: a table for each mode, followed by the reasons for undecided
 // cases, and a legend at the end. If many cases are undecided, it only counts them.
-func Write(w io.Writer, c *Comparison) error {
+func write(w io.Writer, c *comparison) error {
 	if c.GoTest {
 		return writeOutputs(w, c)
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "A  %s\nB  %s\n", c.A.title(), c.B.title())
-	allocs := slices.ContainsFunc(c.Lines, func(l Line) bool { return l.AllocsA != l.AllocsB })
+	allocs := slices.ContainsFunc(c.Lines, func(l caseLine) bool { return l.AllocsA != l.AllocsB })
 	align := []byte("lrlrrrrrrrl")
 	if c.A.Variant != "" {
 		align[2] = '-'
@@ -94,13 +94,13 @@ func Write(w io.Writer, c *Comparison) error {
 	return err
 }
 
-// writeOutputs is Write for the outputs of go test.
-func writeOutputs(w io.Writer, c *Comparison) error {
+// writeOutputs is write for the outputs of go test.
+func writeOutputs(w io.Writer, c *comparison) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "A  %s\nB  %s\n\n", format.Line(c.A.File), format.Line(c.B.File))
 	t := format.Table{Align: "lrrrrr--l"}
 	unit, medians := " ns/op", "medians"
-	if slices.ContainsFunc(c.Lines, func(l Line) bool { return l.Unit != "" }) {
+	if slices.ContainsFunc(c.Lines, func(l caseLine) bool { return l.Unit != "" }) {
 		unit, medians = "", "medians, in ns/op unless the row names a unit; slower then means worse"
 	}
 	t.Row("benchmark", "A"+unit, "B"+unit, "B/A", "interval", "n", "B/op", "allocs/op", "")
@@ -157,7 +157,7 @@ func countChange(a, b float64) string {
 type footnotes []string
 
 // verdict returns the line's verdict with the number of its reason, which it adds if new.
-func (f *footnotes) verdict(l Line) string {
+func (f *footnotes) verdict(l caseLine) string {
 	if l.Why == "" {
 		return string(l.Verdict)
 	}
@@ -167,14 +167,14 @@ func (f *footnotes) verdict(l Line) string {
 	return fmt.Sprintf("%s %d", l.Verdict, slices.Index(*f, l.Why)+1)
 }
 
-func writeTotals(b *strings.Builder, c *Comparison, whys footnotes) {
+func writeTotals(b *strings.Builder, c *comparison, whys footnotes) {
 	for i, why := range whys {
 		fmt.Fprintf(b, "undecided %d: %s\n", i+1, format.Line(why))
 	}
 	var reasons []string
 	cases := map[string]int{}
 	for _, l := range c.Lines {
-		if l.Verdict == Undecided && len(whys) == 0 {
+		if l.Verdict == undecided && len(whys) == 0 {
 			if cases[l.Why]++; cases[l.Why] == 1 {
 				reasons = append(reasons, l.Why)
 			}
@@ -183,13 +183,13 @@ func writeTotals(b *strings.Builder, c *Comparison, whys footnotes) {
 	for _, why := range reasons {
 		fmt.Fprintf(b, "%d undecided: %s\n", cases[why], format.Line(why))
 	}
-	fmt.Fprintf(b, "\nB against A: %d slower, %d faster, %d the same within %.6g %%, %d undecided.\n", c.Count(Slower), c.Count(Faster), c.Count(Same), 100*c.Margin, c.Count(Undecided))
+	fmt.Fprintf(b, "\nB against A: %d slower, %d faster, %d the same within %.6g %%, %d undecided.\n", c.Count(slower), c.Count(faster), c.Count(same), 100*c.Margin, c.Count(undecided))
 	for _, problem := range c.Problems {
 		fmt.Fprintf(b, "Problem in %s\n", format.Line(problem))
 	}
 }
 
-func (s Side) title() string {
+func (s runSide) title() string {
 	parts := []string{}
 	if s.Variant != "" {
 		parts = append(parts, s.Variant)

@@ -27,7 +27,7 @@ func TestFewerCPUsAreNoSlowdown(t *testing.T) {
 	} {
 		counts := map[string][]int{"txn": {2, 9}, "ycsb-a": {1, 2}}
 		b := onEightCPUs(procs, counts)
-		c, err := Runs(onEightCPUs(8, counts), b, Options{Confidence: 0.95})
+		c, err := twoRuns(onEightCPUs(8, counts), b, Options{confidence: 0.95})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -50,12 +50,12 @@ func TestCappedSamplesGetNoVerdict(t *testing.T) {
 		runs := [...]*measured.Run{onEightCPUs(8, counts), onEightCPUs(8, counts)}
 		row := runs[side].Measured()[0]
 		row.Slices[0].Capped = true
-		c, err := Runs(runs[0], runs[1], Options{Confidence: 0.95})
+		c, err := twoRuns(runs[0], runs[1], Options{confidence: 0.95})
 		if err != nil {
 			t.Fatal(err)
 		}
-		i := slices.IndexFunc(c.Lines, func(l Line) bool { return strings.Contains(l.Why, "memory cap") })
-		if i < 0 || c.Lines[i].Row != row.Name() || c.Lines[i].Verdict != Undecided {
+		i := slices.IndexFunc(c.Lines, func(l caseLine) bool { return strings.Contains(l.Why, "memory cap") })
+		if i < 0 || c.Lines[i].Row != row.Name() || c.Lines[i].Verdict != undecided {
 			t.Errorf("side %d is capped: %+v", side, c.Lines)
 		}
 	}

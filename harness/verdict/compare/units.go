@@ -36,7 +36,7 @@ func (p *outputParser) declareUnit(text string) {
 }
 
 // mergeUnits returns the Unit lines of both files, and records contradictions as problems.
-func (c *Comparison) mergeUnits(a, b *Output) benchfmt.UnitMetadataMap {
+func (c *comparison) mergeUnits(a, b *testOutput) benchfmt.UnitMetadataMap {
 	units := benchfmt.UnitMetadataMap{}
 	maps.Copy(units, b.units)
 	var conflicts []string

@@ -9,10 +9,10 @@ import (
 )
 
 // unpairedLine judges one metric of one case.
-func (c *Comparison) unpairedLine(name string, m metric, a, b []sample, test rankSum) Line {
+func (c *comparison) unpairedLine(name string, m metric, a, b []sample, test rankSum) caseLine {
 	va, vb := valuesOf(a, m.unit), valuesOf(b, m.unit)
-	l := Line{
-		Row: name, Workload: a[0].name, Package: cmp.Or(a[0].pkg, b[0].pkg), N: min(len(va), len(vb)), Verdict: Undecided,
+	l := caseLine{
+		Row: name, Workload: a[0].name, Package: cmp.Or(a[0].pkg, b[0].pkg), N: min(len(va), len(vb)), Verdict: undecided,
 		AllocsA: medianOf(a, "allocs/op"), AllocsB: medianOf(b, "allocs/op"),
 		Bytes: &[2]float64{medianOf(a, "B/op"), medianOf(b, "B/op")},
 	}
@@ -46,7 +46,7 @@ func (c *Comparison) unpairedLine(name string, m metric, a, b []sample, test ran
 	case l.Hi < 1/margin:
 		l.Verdict, l.Why = m.judgeChange(-1)
 	case l.Lo >= 1/margin && l.Hi <= margin:
-		l.Verdict = Same
+		l.Verdict = same
 	case m.exact:
 		l.Why = "the unit is declared exact, but its values vary; remove assume=exact"
 	default:
@@ -76,26 +76,26 @@ func (m metric) whyMissing(a, b []sample) string {
 }
 
 // judgeChange judges a rise (+1) or a fall (-1) beyond the margin.
-func (m metric) judgeChange(sign int) (v Verdict, why string) {
+func (m metric) judgeChange(sign int) (v change, why string) {
 	switch m.better {
 	case 0:
-		return Undecided, "the value changed; add better=lower or better=higher to its Unit line"
+		return undecided, "the value changed; add better=lower or better=higher to its Unit line"
 	case sign:
-		return Faster, ""
+		return faster, ""
 	}
-	return Slower, ""
+	return slower, ""
 }
 
 // judgeWithoutRatio judges samples with values that are not positive. A change to, from or
 // across zero exceeds every margin.
-func (m metric) judgeWithoutRatio(a, b []float64) (v Verdict, why string) {
+func (m metric) judgeWithoutRatio(a, b []float64) (v change, why string) {
 	switch minA, maxA, minB, maxB := slices.Min(a), slices.Max(a), slices.Min(b), slices.Max(b); {
 	case min(minA, minB) == max(maxA, maxB):
-		return Same, ""
+		return same, ""
 	case maxA <= 0 && minB >= 0 && maxA < minB:
 		return m.judgeChange(+1)
 	case maxB <= 0 && minA >= 0 && maxB < minA:
 		return m.judgeChange(-1)
 	}
-	return Undecided, "zero or negative values have no ratio; remove the Unit line, or select other cases with -row"
+	return undecided, "zero or negative values have no ratio; remove the Unit line, or select other cases with -row"
 }

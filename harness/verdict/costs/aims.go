@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// A Bound is a performance target: the most that an operation should cost, as a sum of multiples of
-// other measurements in the same run. Each field is the factor for one measurement. The zero Bound is
+// A bound is a performance target: the most that an operation should cost, as a sum of multiples of
+// other measurements in the same run. Each field is the factor for one measurement. The zero bound is
 // no target.
-type Bound struct {
+type bound struct {
 	F1    float64 // an uncontended fetch-add with one thread
 	L     float64 // a cache-line transfer between two CPUs, which is half of a round trip
 	Alone float64 // the same operation with one thread
@@ -19,8 +19,8 @@ type Bound struct {
 	R     float64 // a load and a comparison
 }
 
-// String returns a formula such as "8 F1 + 0.5 L", or "" for the zero Bound.
-func (b Bound) String() string {
+// String returns a formula such as "8 F1 + 0.5 L", or "" for the zero bound.
+func (b bound) String() string {
 	var terms []string
 	for _, t := range []struct {
 		times float64
@@ -38,9 +38,9 @@ type aim struct {
 	variant string
 	label   string
 	load    string // see workload.Find
-	idle    string // the load that Bound.Idle speaks of
+	idle    string // the load that bound.Idle speaks of
 	first   bool   // the figure is the first worker's, as the others do something else
-	bounds  [2]Bound
+	bounds  [2]bound
 }
 
 // The variants that the aims are of. The second has blocks of one xid, ordered
@@ -61,29 +61,29 @@ const serializable = "serializable, 4 reads, 2 writes"
 
 // unchanged is a bound for what must not become slower with a second thread; the
 // rest is left to noise.
-var unchanged = Bound{Alone: 1.25}
+var unchanged = bound{Alone: 1.25}
 
 // aims is the table of docs/listings/costs.md. The package comment derives it.
 func aims() []aim {
 	lines := []aim{
-		{variant: blocks, label: "Begin, Commit", load: "txn", bounds: [2]Bound{{F1: 2, C: 6}, unchanged}},
+		{variant: blocks, label: "Begin, Commit", load: "txn", bounds: [2]bound{{F1: 2, C: 6}, unchanged}},
 	}
-	lines = append(lines, beside(blocks, Bound{F1: 3, C: 11}, Bound{F1: 3, C: 11, L: 0.5})...)
-	lines = append(lines, beside(ordered, Bound{F1: 4, C: 11}, Bound{F1: 4, C: 11, L: 1.5})...)
+	lines = append(lines, beside(blocks, bound{F1: 3, C: 11}, bound{F1: 3, C: 11, L: 0.5})...)
+	lines = append(lines, beside(ordered, bound{F1: 4, C: 11}, bound{F1: 4, C: 11, L: 1.5})...)
 	for _, l := range []aim{
-		{label: "fresh Snapshot(None), 0 active", load: "fresh-snapshot/active=0", bounds: [2]Bound{{C: 4}, {Alone: 1.2}}},
-		{label: "fresh Snapshot(None), 4096 active", load: "fresh-snapshot/active=4096", bounds: [2]Bound{{C: 4}, {Alone: 1.2}}},
-		{label: "Includes, on the log, 4096 xids", load: "includes-log", bounds: [2]Bound{{C: 3}, unchanged}},
-		{label: "Includes, in progress, again", load: "includes-active", bounds: [2]Bound{{C: 3}, unchanged}},
-		{label: "Includes, below all unfinished", load: "includes-old", bounds: [2]Bound{{R: 2}, unchanged}},
-		{label: "Status, decided", load: "status", bounds: [2]Bound{{C: 2}, unchanged}},
-		{label: "AllocateCommitted, write-only", load: "autocommit", bounds: [2]Bound{{F1: 1, C: 4}, unchanged}},
-		{label: "Begin, Rollback, pruned every 1024", load: "rollback", bounds: [2]Bound{{F1: 2, C: 8}, {Alone: 1.5}}},
-		{label: "writer beside a reader", load: "writer-reader", first: true, bounds: [2]Bound{{}, {Alone: 2.5}}},
-		{label: "reader beside a writer", load: "reader-writer", first: true, bounds: [2]Bound{{}, {Alone: 2.5}}},
-		{label: "OldestActive, 4096 active", load: "oldest-active", bounds: [2]Bound{{C: 3}, {C: 3}}},
-		{label: "Retain, Release", load: "guard", bounds: [2]Bound{{F1: 3, C: 8}, unchanged}},
-		{label: serializable, load: "serializable", bounds: [2]Bound{{F1: 52, C: 107}, {F1: 52, C: 107, L: 8}}},
+		{label: "fresh Snapshot(None), 0 active", load: "fresh-snapshot/active=0", bounds: [2]bound{{C: 4}, {Alone: 1.2}}},
+		{label: "fresh Snapshot(None), 4096 active", load: "fresh-snapshot/active=4096", bounds: [2]bound{{C: 4}, {Alone: 1.2}}},
+		{label: "Includes, on the log, 4096 xids", load: "includes-log", bounds: [2]bound{{C: 3}, unchanged}},
+		{label: "Includes, in progress, again", load: "includes-active", bounds: [2]bound{{C: 3}, unchanged}},
+		{label: "Includes, below all unfinished", load: "includes-old", bounds: [2]bound{{R: 2}, unchanged}},
+		{label: "Status, decided", load: "status", bounds: [2]bound{{C: 2}, unchanged}},
+		{label: "AllocateCommitted, write-only", load: "autocommit", bounds: [2]bound{{F1: 1, C: 4}, unchanged}},
+		{label: "Begin, Rollback, pruned every 1024", load: "rollback", bounds: [2]bound{{F1: 2, C: 8}, {Alone: 1.5}}},
+		{label: "writer beside a reader", load: "writer-reader", first: true, bounds: [2]bound{{}, {Alone: 2.5}}},
+		{label: "reader beside a writer", load: "reader-writer", first: true, bounds: [2]bound{{}, {Alone: 2.5}}},
+		{label: "OldestActive, 4096 active", load: "oldest-active", bounds: [2]bound{{C: 3}, {C: 3}}},
+		{label: "Retain, Release", load: "guard", bounds: [2]bound{{F1: 3, C: 8}, unchanged}},
+		{label: serializable, load: "serializable", bounds: [2]bound{{F1: 52, C: 107}, {F1: 52, C: 107, L: 8}}},
 	} {
 		l.variant = blocks
 		lines = append(lines, l)
@@ -100,17 +100,17 @@ func aims() []aim {
 }
 
 // beside returns the lines of a transaction beside others that are open.
-func beside(variant string, one, two Bound) (lines []aim) {
+func beside(variant string, one, two bound) (lines []aim) {
 	const idle = "txn-snapshot/active=0"
 	for _, active := range []int{0, 16, 256, 4096} {
 		l := aim{
 			variant: variant, idle: idle,
 			label:  fmt.Sprintf("Begin, Snapshot, Commit, %d active", active),
 			load:   fmt.Sprintf("txn-snapshot/active=%d", active),
-			bounds: [2]Bound{{Idle: 1.25}, {Idle: 1.25}},
+			bounds: [2]bound{{Idle: 1.25}, {Idle: 1.25}},
 		}
 		if active == 0 {
-			l.bounds = [2]Bound{one, two}
+			l.bounds = [2]bound{one, two}
 		}
 		lines = append(lines, l)
 	}
@@ -129,7 +129,7 @@ func aimsOf(variant string) (lines []aim) {
 			continue
 		}
 		if as != variant {
-			l.variant, l.bounds = variant, [2]Bound{}
+			l.variant, l.bounds = variant, [2]bound{}
 		}
 		lines = append(lines, l)
 	}

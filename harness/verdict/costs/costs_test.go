@@ -145,7 +145,7 @@ func TestTheFirstWorkersFigure(t *testing.T) {
 	if l.wants(t, "writer", Pass, ""); l.NsPerOp < 29.99 || l.NsPerOp > 30.01 {
 		t.Errorf("%v ns, want the 30 of the first worker", l.NsPerOp)
 	}
-	judged(t, m, "writer beside a reader", 1, 2).wants(t, "alone", Shown, "")
+	judged(t, m, "writer beside a reader", 1, 2).wants(t, "alone", shown, "")
 }
 
 func TestUnknown(t *testing.T) {
@@ -277,7 +277,7 @@ func TestWithoutAims(t *testing.T) {
 		t.Errorf("%d lines, want %d", len(lines), want)
 	}
 	for _, l := range lines {
-		if l.Verdict != Shown || l.Aim != "" || l.Operation != memory && (l.NsPerOp < 99 || l.Multiple < 24.9) {
+		if l.Verdict != shown || l.Aim != "" || l.Operation != memory && (l.NsPerOp < 99 || l.Multiple < 24.9) {
 			t.Errorf("%+v; want figures without a judgement", l)
 		}
 	}
@@ -286,7 +286,7 @@ func TestWithoutAims(t *testing.T) {
 func TestTheTable(t *testing.T) {
 	for _, l := range aims() {
 		if l.variant == recycled { // its aim is the sentence below the table
-			if !Wanted(recycled, l.load, 1) || l.bounds != [2]Bound{} {
+			if !Wanted(recycled, l.load, 1) || l.bounds != [2]bound{} {
 				t.Errorf("%+v", l)
 			}
 			continue
@@ -296,7 +296,7 @@ func TestTheTable(t *testing.T) {
 		if !strings.Contains(page, strings.TrimSpace(row)) {
 			t.Errorf("docs/listings/costs.md lacks the row\n%s", strings.TrimSpace(row))
 		}
-		if len(l.label) > 36 || l.bounds == [2]Bound{} {
+		if len(l.label) > 36 || l.bounds == [2]bound{} {
 			t.Errorf("%q: too long for the table, or without an aim", l.label)
 		}
 		for i, n := range threads {
@@ -322,8 +322,8 @@ func TestTheTable(t *testing.T) {
 	}
 }
 
-func orNone(b Bound) string {
-	if b == (Bound{}) {
+func orNone(b bound) string {
+	if b == (bound{}) {
 		return "–"
 	}
 	return b.String()

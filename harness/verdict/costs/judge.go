@@ -15,7 +15,7 @@ const (
 	Pass    Verdict = "pass"
 	Miss    Verdict = "miss"
 	Unknown Verdict = "unknown" // the measurement is unusable; see Line.Reason
-	Shown   Verdict = "no aim"  // the operation has no target
+	shown   Verdict = "no aim"  // the operation has no target
 )
 
 // A Line is the cost and verdict of one operation of a variant at one thread count. Missing figures
@@ -26,9 +26,9 @@ type Line struct {
 	Threads   int     `json:"threads"`
 	NsPerOp   float64 `json:"ns_per_op"`     // median time per op of a worker
 	Spread    float64 `json:"spread"`        // relative half-width of the median's confidence interval; see stats.Summary
-	Multiple  float64 `json:"multiple"`      // the cost as a multiple of an uncontended fetch-add ([Bound.F1]), median over rounds
+	Multiple  float64 `json:"multiple"`      // the cost as a multiple of an uncontended fetch-add ([bound.F1]), median over rounds
 	Bytes     float64 `json:"bytes_per_op"`  // bytes allocated per op; -1 if unknown
-	Aim       string  `json:"aim,omitempty"` // the performance target; see [Bound]
+	Aim       string  `json:"aim,omitempty"` // the performance target; see [bound]
 	OfAim     float64 `json:"of_aim"`        // the cost as a multiple of the target, median over rounds
 	Rounds    int     `json:"rounds"`        // number of rounds that the verdict is based on
 	Verdict   Verdict `json:"verdict"`
@@ -54,7 +54,7 @@ func Judge(r *measured.Run, variants []string, known func(variant string) bool, 
 		first := len(lines)
 		for _, a := range aimsOf(v) {
 			for i, n := range threads {
-				line := Line{Variant: v, Operation: a.label, Threads: n, Bytes: pin.Unknown, Aim: a.bounds[i].String(), Verdict: Shown}
+				line := Line{Variant: v, Operation: a.label, Threads: n, Bytes: pin.Unknown, Aim: a.bounds[i].String(), Verdict: shown}
 				if known(v) {
 					j.line(&line, a, a.bounds[i])
 				} else {
@@ -77,7 +77,7 @@ func (l *Line) unknown(format string, args ...any) {
 // collector. Bytes are counted: whoever disturbed the timing did not disturb them.
 func memoryLines(of []Line) (lines []Line) {
 	for _, n := range threads {
-		line := Line{Variant: of[0].Variant, Operation: memory, Threads: n, Bytes: pin.Unknown, Verdict: Shown}
+		line := Line{Variant: of[0].Variant, Operation: memory, Threads: n, Bytes: pin.Unknown, Verdict: shown}
 		aimed, missing := of[0].Variant == recycled, ""
 		for _, l := range of {
 			if l.Threads != n || l.Operation == serializable {
@@ -111,7 +111,7 @@ type judge struct {
 }
 
 // line completes l, of a variant that there is.
-func (j judge) line(l *Line, a aim, b Bound) {
+func (j judge) line(l *Line, a aim, b bound) {
 	own := j.series(a.variant, a.load, l.Threads, a.first)
 	switch {
 	case l.Threads > j.cpus:
@@ -128,7 +128,7 @@ func (j judge) line(l *Line, a aim, b Bound) {
 	if f1 != nil {
 		l.Multiple = stats.Summarize(ratios(own, []term{{1, f1}})).Median
 	}
-	if b == (Bound{}) {
+	if b == (bound{}) {
 		l.Rounds = len(own.row.Slices)
 		return
 	}

@@ -34,7 +34,7 @@ func Write(w io.Writer, r *measured.Run, lines []Line) error {
 		}
 		verdict := string(l.Verdict)
 		switch l.Verdict {
-		case Shown:
+		case shown:
 			verdict = ""
 		case Unknown:
 			at := slices.Index(reasons, l.Reason)

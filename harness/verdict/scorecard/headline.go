@@ -130,7 +130,7 @@ func values(v *verdict.Verdict) (list []string) {
 func perVariant(v *verdict.Verdict, figure func(*verdict.Line) string) string {
 	var parts []string
 	for _, l := range []*verdict.Line{v.Challenger, v.Line(v.Baseline)} {
-		if l != nil && figure(l) != Missing {
+		if l != nil && figure(l) != missing {
 			parts = append(parts, figure(l)+" with "+l.Variant)
 		}
 	}
@@ -144,7 +144,7 @@ func held(name string, text func(float64) string) func(*verdict.Line) string {
 		if x, ok := row.Metric(name); ok {
 			return when(slices.ContainsFunc(row.Slices, func(s measured.Slice) bool { return s.Capped }), "≥") + text(x)
 		}
-		return Missing
+		return missing
 	}
 }
 
@@ -176,7 +176,7 @@ func besideReader(v *verdict.Verdict) string {
 		if f := v.Line(l.Variant).Slowed; f != nil {
 			return fmt.Sprintf("%+.0f%%", 100*(f.Median-1))
 		}
-		return Missing
+		return missing
 	})
 	return when(change != "", "That reader changes the throughput by about "+change+".")
 }
@@ -188,7 +188,7 @@ func quantile(rate, q float64) func(*verdict.Line) string {
 		if s, ok := r.Quantiles[q]; ok {
 			return duration(s.Median) + format.Attached(" ", s.Median, s.Lo, s.Hi, duration)
 		}
-		return cmp.Or(when(!measured, Missing), when(r.Saturated(), "overloaded"), "too noisy")
+		return cmp.Or(when(!measured, missing), when(r.Saturated(), "overloaded"), "too noisy")
 	}
 }
 

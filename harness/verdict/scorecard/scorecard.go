@@ -84,14 +84,14 @@ func those(v *verdict.Verdict, selected func(*verdict.Line) bool) []string {
 	return verdict.Names(verdict.Only(v.Lines, selected))
 }
 
-// Missing is the text of a figure that was not measured.
-const Missing = "-"
+// missing is the text of a figure that was not measured.
+const missing = "-"
 
 // times words a figure, as in "1.20×". With precise, it adds the interval and any doubt, as in "1.20× (±5%)". A loss
 // and a vague figure always get these. A loss that has no interval gets the number of its samples.
 func times(f *verdict.Figure, precise bool) string {
 	if f == nil {
-		return Missing
+		return missing
 	}
 	interval, _ := format.Interval(f.Median, f.Lo, f.Hi, format.Factor)
 	if f.Short() {

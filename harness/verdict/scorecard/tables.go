@@ -31,7 +31,7 @@ func (t *Table) add(head string, cell func(*verdict.Line) string) {
 }
 
 func (t *Table) addStatus(head string, status func(*verdict.Line) verdict.Status) {
-	cell := func(l *verdict.Line) string { return cmp.Or(string(status(l)), Missing) }
+	cell := func(l *verdict.Line) string { return cmp.Or(string(status(l)), missing) }
 	t.Columns = append(t.Columns, Column{head, cell, status})
 }
 
@@ -52,7 +52,7 @@ func (t *Table) String() string {
 // cell words a speed-up with its interval, as in "1.20±5%" or "1.20(0.70–1.30)".
 func cell(f *verdict.Figure) string {
 	if f == nil {
-		return Missing
+		return missing
 	}
 	return when(f.Unreliable, "?") + format.Factor(f.Median) +
 		when(!f.Short() && f.Of != f.Over, format.Attached("", f.Median, f.Lo, f.Hi, format.Factor))
@@ -82,7 +82,7 @@ func ShortTable(v *verdict.Verdict) *Table {
 	t.add("speed-up over "+cmp.Or(v.Baseline, "the baseline"), func(l *verdict.Line) string { return cell(l.Speedup) })
 	t.add(cmp.Or(when(v.Scope.InStore(), "commits/s"), "ops/s"), func(l *verdict.Line) string {
 		if l.Speedup == nil {
-			return Missing
+			return missing
 		}
 		return when(l.Derived, "~") + format.Scaled(l.Rate)
 	})
@@ -142,7 +142,7 @@ func WholeTable(v *verdict.Verdict) *Table {
 		if l.Checked() == verdict.Passed {
 			return "0 in " + format.Compact(l.Check.Operations)
 		}
-		return cmp.Or(string(l.Checked()), Missing)
+		return cmp.Or(string(l.Checked()), missing)
 	}
 	for _, s := range settings(v) {
 		t.add(s, func(l *verdict.Line) string { return cell(l.Columns[s]) })
@@ -150,14 +150,14 @@ func WholeTable(v *verdict.Verdict) *Table {
 	endured := func(head string, text func(*measured.Endurance) string) {
 		t.add(head, func(l *verdict.Line) string {
 			if l.Endurance == nil {
-				return Missing
+				return missing
 			}
 			return text(l.Endurance)
 		})
 	}
 	t.add("p99", response)
 	endured("heap", func(e *measured.Endurance) string { return format.Fixed(float64(e.PeakHeap)/(1<<20), 0) + " MiB" })
-	endured("lag", func(e *measured.Endurance) string { return cmp.Or(when(e.LagHasGaps, Missing), lag(e)) })
+	endured("lag", func(e *measured.Endurance) string { return cmp.Or(when(e.LagHasGaps, missing), lag(e)) })
 	load := "no endurance run"
 	t.addStatus("verdict", (*verdict.Line).Health)
 	if e := v.Run.Endurance; len(e) > 0 {
@@ -173,7 +173,7 @@ const over = "over" // the variant did not keep up with the clients
 func response(l *verdict.Line) string {
 	r := cmp.Or(l.Client, new(verdict.Response))
 	ns, ok := r.Latency.At(0.99)
-	return cmp.Or(when(r.Saturated(), over), when(ok, when(r.Disturbed, "?")+duration(ns)), Missing)
+	return cmp.Or(when(r.Saturated(), over), when(ok, when(r.Disturbed, "?")+duration(ns)), missing)
 }
 
 // lag returns the peak of the horizon's lag.
