@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/core/coretest/starvation"
 	"xidlab/harness/explore"
 	"xidlab/harness/explore/internal/progen"
+	"xidlab/harness/explore/internal/starvation"
 	"xidlab/internal/mutation/mutant"
 	"xidlab/internal/sched"
 	"xidlab/internal/test/mutationtest"

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"xidlab/core"
-	"xidlab/core/coretest/starvation"
+	"xidlab/harness/explore/internal/starvation"
 	"xidlab/harness/internal/workload"
 	"xidlab/internal/exit"
 	"xidlab/internal/mutation/mutant"

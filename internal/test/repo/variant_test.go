@@ -59,7 +59,7 @@ func TestAddVariant(t *testing.T) {
 	passed := []string{"--- PASS: TestManagers/onelock ", "--- PASS: TestSessionsOnlyConform/bare "}
 	if testsize.Long() {
 		s.expect("go test ./variants -v -run '"+suite+"' && go test ./...", 0, passed...)
-		s.expect("go test -tags sim ./variants ./harness/explore/internal/stall ./core/coretest/starvation", 0)
+		s.expect("go test -tags sim ./variants ./harness/explore/internal/stall ./harness/explore/internal/starvation", 0)
 		return
 	}
 	clone, err := os.Getwd()

@@ -40,7 +40,7 @@ func TestOperationsAreComplete(t *testing.T) {
 			return slices.Contains([]string{"Manager", "Pinner", "Snapshot", "Guard"}, types.ExprString(f.Type))
 		})
 	}
-	files, err := filepath.Glob("../../*.go")
+	files, err := filepath.Glob("../../../../core/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
