@@ -47,4 +47,4 @@ machine_code() {
 
 # The packages that the sim and invariants tags change.
 managers=(./core/... ./variants/... ./harness/mvcc ./harness/internal/levels ./internal/ledger)
-explorer=(./harness/explore ./cli $(ls -d ./cli/internal/* | grep -Ev '/(compat|endure|predict)$') ./cli/internal/command/...)
+explorer=(./harness/explore/... ./harness/check/internal/{scale,stress} ./internal/{build,instrument} ./cli ./cli/internal/command/...)
