@@ -16,19 +16,19 @@ var stages = []struct {
 		{"your engine", []string{"core/xids", "core/timestamp"}},
 	}},
 	{"checks, measurements", []block{
-		{"checks", []string{"harness/check/internal/linear", "harness/explore"}},
-		{"measurements", []string{"harness", "harness/internal/oltp"}},
+		{"checks", []string{"harness/check", "harness/explore"}},
+		{"measurements", []string{"harness/measure"}},
 	}},
 	{"files", []block{
-		{"evidence", []string{"internal/evidence"}},
+		{"evidence", []string{"harness/result"}},
 		{"results", []string{"harness/result"}},
 	}},
 	{"verdict", []block{
 		{"one decision", []string{"harness/verdict"}},
 	}},
 	{"outputs", []block{
-		{"text and CSV", []string{"harness/verdict/scorecard", "harness/report/sheet"}},
-		{"plots and report", []string{"harness/report/plot", "harness/report"}},
+		{"the terminal", []string{"cli"}},
+		{"plots, page, CSV", []string{"harness/report"}},
 	}},
 }
 

@@ -2,6 +2,10 @@
 // manager in every interleaving that package sched finds, and checks each execution
 // against the sequential specification.
 //
+// [Run] takes a [Program], a constructor and a [Config], and returns a [Result] with the first violation. Package
+// search runs many programs on many variants within a budget, and returns the verdict of xbench explore. Read run.go
+// first.
+//
 // # What is checked
 //
 // A [Program] is a text such as

@@ -1,6 +1,9 @@
 // Package trace models a recorded workload: the snapshot manager operations of a database's sessions,
 // with timestamps, in one global order.
 //
+// [ReadFile] takes the path of a trace, and returns a [Trace]. Package pglog makes one from PostgreSQL's logs, and
+// package replay turns one into a workload. Read trace.go first.
+//
 // # The model
 //
 // A [Trace] is a list of operations, each belonging to one session, in an order that is consistent

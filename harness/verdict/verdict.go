@@ -1,5 +1,3 @@
-// Package verdict decides what a run shows. [Decide] turns the samples into a [Verdict], which is a plain value without
-// sentences. The terminal, the plots, the report, the CSV table and the stored choices only print that value.
 package verdict
 
 import (

@@ -210,7 +210,8 @@ func (s *stress) rounds(ctx context.Context) error {
 					what += fmt.Sprintf(" with %d workers", p.mode.Workers)
 				}
 				if workload.Lacks(err) == format.PlainCalls {
-					s.note("%s offers only sessions, so it skips the workloads that make plain calls; %s makes none", s.cfg.Name, script.SessionsOnly)
+					s.note("%s offers only sessions, so it skips the workloads that make plain calls; %s and %s make none",
+						s.cfg.Name, script.SessionsOnly, script.SessionsVacuum)
 				} else {
 					s.note("%s does not run %s: %v", s.cfg.Name, what, err)
 				}
