@@ -46,6 +46,7 @@ type Config struct {
 	// failures in Dir are replayed first.
 	Test     bool
 	Gaps     []string                        // what the caller knows to be unchecked
+	Started  func()                          // is called once the config is accepted; or nil
 	Progress func(done float64, what string) // or nil
 	Note     func(text string)               // gets what the user should know before the end; or nil
 
@@ -67,6 +68,9 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	subjects, err := cfg.subjects()
 	if err != nil {
 		return nil, err
+	}
+	if cfg.Started != nil {
+		cfg.Started()
 	}
 	if cfg.Note == nil {
 		cfg.Note = func(string) {}

@@ -67,7 +67,7 @@ func explorePrograms(ctx context.Context, inv *base.Invocation, f *exploreFlags)
 		return err
 	}
 	p := render.NewProgress(inv.Log)
-	p.Stage(fmt.Sprintf("searching with a budget of %v", f.budget))
+	cfg.Started = func() { p.Stage(fmt.Sprintf("searching with a budget of %v", f.budget)) }
 	cfg.Progress, cfg.Note = p.Bar, func(text string) { p.Clear(); inv.Note(text) }
 	r, err := search.Run(ctx, cfg)
 	if p.Clear(); err != nil {
