@@ -13,13 +13,15 @@ import (
 func TestSameFolders(t *testing.T) {
 	root := t.TempDir()
 	for file, imports := range map[string][]string{
-		gatePackage + "/x.go":      {"core", "harness/mvcc", "internal/lag"},
+		gatePackage + "/x.go":      {"core", "core/adapter", "harness/mvcc", "internal/lag"},
 		gatePackage + "/x_test.go": {"variants"},
 		"harness/mvcc/x.go":        {"internal/sync"},
 		"variants/x.go":            {"variants/epoch", "internal/parameter"},
 		"variants/epoch/x.go":      {"core", "internal/ledger"},
 		"variants/epoch/x_test.go": {"internal/lag"},
 		"internal/ledger/x.go":     {"internal/sync"},
+		"core/adapter/x.go":        {"internal/queue"}, // no variant imports it
+		"internal/queue/x.go":      nil,
 		"core/x.go":                nil, "internal/sync/x.go": nil, "internal/lag/x.go": nil, "internal/parameter/x.go": nil,
 	} {
 		source := "package x\n"
