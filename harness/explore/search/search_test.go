@@ -3,11 +3,18 @@
 package search
 
 import (
+	"errors"
+	"slices"
 	"strings"
 	"testing"
 
+	"xidlab/core"
+	"xidlab/core/spec"
+	"xidlab/harness/explore"
 	"xidlab/internal/evidence"
+	"xidlab/internal/exit"
 	"xidlab/internal/test/mutationtest"
+	"xidlab/variants"
 )
 
 // However slow the machine is, most searches start.
@@ -25,6 +32,17 @@ func TestShortBudgetIsExtended(t *testing.T) {
 		found, err := f.search(t.Context(), jobs, func(*searchJob, *outcome) {})
 		if err != nil || !found.mostRan {
 			t.Errorf("mistakes %v: %v, and not checked: %q", mistakes, err, found.gaps)
+		}
+	}
+}
+
+func TestInvisibleVariantIsRefusedInAnyPlace(t *testing.T) {
+	plain := variants.Variant{Name: "plain", New: func() core.Manager { return spec.New() }}
+	for place := range 3 {
+		cfg := Config{Variants: slices.Insert(slices.Clone(variants.All[:2]), place, plain)}
+		_, err := cfg.subjects()
+		if !errors.Is(err, explore.ErrInvisible) || exit.Code(err) != exit.Usage || !strings.Contains(err.Error(), `"plain"`) {
+			t.Errorf("in place %d: %v", place, err)
 		}
 	}
 }
