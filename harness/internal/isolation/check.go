@@ -31,7 +31,8 @@ type Verdict struct {
 	sessions  [numLevels]func() Judgment // each decides a strong-session model, once
 }
 
-// Check finds the anomalies in a history. It returns the same errors as Validate.
+// Check finds the anomalies in a history. It returns an error if h is malformed: an index is out of range, a version
+// of a key is written twice, or a key is used as both a list and a register.
 //
 // If the history gives the order of all versions, Check takes linear time (O(n log n)
 // with real-time order) and finds one cycle of every kind that some level forbids.
@@ -127,14 +128,9 @@ func (v *Verdict) Forbidden(strict bool) (out []Anomaly) {
 	return out
 }
 
-// Holds reports whether the history is proven to satisfy level l, or its strict form,
+// holds reports whether the transactions that were read are proven to satisfy level l, or its strict form,
 // regardless of the requested levels. A transaction without timestamps is assumed to
 // overlap all others, whereas [Verdict.Judge] would leave the strict form undecided.
-func (v *Verdict) Holds(l Level, strict bool) bool {
-	return (v.History == nil || v.History.Skipped == 0 && (!strict || v.History.noRealTime == "")) && v.holds(l, strict)
-}
-
-// holds is Holds for the transactions that were read.
 func (v *Verdict) holds(l Level, strict bool) bool {
 	m := Model{Level: l}
 	if strict {
@@ -337,11 +333,9 @@ func (f *finder) keep(p Phenomenon, cycle []link, count int) {
 	_, a.Predicate, a.RealTime = classify(cycle)
 	for i := range f.found {
 		if b := &f.found[i]; b.Name() == a.Name() {
-			if len(b.Txns) <= len(cycle) {
-				b.Count = max(b.Count, count)
-				return
+			if len(b.Txns) > len(cycle) {
+				f.describe(b, cycle)
 			}
-			f.describe(b, cycle)
 			b.Count = max(b.Count, count)
 			return
 		}

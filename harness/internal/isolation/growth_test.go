@@ -43,7 +43,7 @@ func BenchmarkGrowth(b *testing.B) {
 			for b.Loop() {
 				for i, h := range histories {
 					start := time.Now()
-					if v, err := Check(h); err != nil || !v.Holds(Serializable, false) {
+					if v, err := Check(h); err != nil || !v.holds(Serializable, false) {
 						b.Fatalf("%d transactions are not shown to be serializable; error %v", len(h.Txns), err)
 					}
 					took[i] += time.Since(start)

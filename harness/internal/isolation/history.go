@@ -1,7 +1,6 @@
 package isolation
 
 import (
-	"fmt"
 	"math"
 	"strconv"
 )
@@ -73,12 +72,7 @@ const (
 
 var statusNames = [...]string{"committed", "aborted", "unknown"}
 
-func (s Status) String() string {
-	if int(s) < len(statusNames) {
-		return statusNames[s]
-	}
-	return fmt.Sprintf("Status(%d)", uint8(s))
-}
+func (s Status) String() string { return statusNames[s] }
 
 // An Op is one operation of a transaction.
 type Op struct {
@@ -121,12 +115,7 @@ const (
 
 var kindNames = [numKinds]string{"append", "list", "write", "delete", "read", "scan"}
 
-func (k Kind) String() string {
-	if k < numKinds {
-		return kindNames[k]
-	}
-	return fmt.Sprintf("Kind(%d)", uint8(k))
-}
+func (k Kind) String() string { return kindNames[k] }
 
 // writes reports whether k installs a version.
 func (k Kind) writes() bool { return k == Append || k == Write || k == Delete }

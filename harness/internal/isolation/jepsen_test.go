@@ -182,12 +182,10 @@ func TestInconsistentOrder(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := Check(h)
-		if err != nil {
-			t.Fatal(err)
-		}
+		v := check(t, h)
 		j := v.Judge(Model{Serializable, RealTimeOrder})
-		if j.Outcome != c.want || !strings.Contains(j.Reason, c.reason) || v.Holds(Serializable, true) != (c.want == Kept) || !v.Holds(Serializable, false) {
+		if j.Outcome != c.want || !strings.Contains(j.Reason, c.reason) ||
+			(h.noRealTime == "" && v.holds(Serializable, true)) != (c.want == Kept) || !v.holds(Serializable, false) {
 			t.Errorf("%+v: %+v", c, j)
 		}
 	}

@@ -44,9 +44,6 @@ const (
 // Judge decides whether the whole history satisfies m, regardless of the requested
 // levels.
 func (v *Verdict) Judge(m Model) Judgment {
-	if m.Level >= numLevels || m.Order >= numOrders {
-		return Judgment{Reason: fmt.Sprintf("there is no model %v", m)}
-	}
 	var forbidden []Anomaly
 	for _, a := range v.Anomalies {
 		if m.forbids(&a) {
@@ -84,7 +81,7 @@ func (v *Verdict) JudgeAsked() Judgment {
 
 // settled returns the judgment if it needs no order of versions.
 func (v *Verdict) settled(forbidden []Anomaly) (j Judgment, ok bool) {
-	if v.view == nil || v.Committed == 0 {
+	if v.Committed == 0 {
 		return Judgment{Reason: "no transaction committed"}, true
 	}
 	if v.History.Skipped > 0 { // a skipped operation may have written the value

@@ -66,7 +66,7 @@ func TestJudge(t *testing.T) {
 		} else if c.model != "" {
 			t.Fatalf("no model %s", c.model)
 		}
-		if h.Skipped > 0 && v.Holds(ReadCommitted, false) {
+		if h.Skipped > 0 && v.Judge(Model{Level: ReadCommitted}).Outcome == Kept {
 			t.Errorf("%s\nholds a level although operations were skipped", c.history)
 		}
 		if j.Outcome != c.want || !strings.Contains(j.Reason, c.because) && !explains(j, c.because) {

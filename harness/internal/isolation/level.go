@@ -1,7 +1,5 @@
 package isolation
 
-import "fmt"
-
 // A Level is an isolation level, defined by the phenomena that it forbids. The
 // zero Level is the weakest.
 type Level uint8
@@ -17,12 +15,7 @@ const (
 
 var levelNames = [numLevels]string{"read-committed", "repeatable-read", "snapshot-isolation", "serializable"}
 
-func (l Level) String() string {
-	if l < numLevels {
-		return levelNames[l]
-	}
-	return fmt.Sprintf("Level(%d)", uint8(l))
-}
+func (l Level) String() string { return levelNames[l] }
 
 // forbids is the table of the levels: of each phenomenon, which forbid it for
 // single keys, and which where predicates take part, too.

@@ -55,9 +55,9 @@ func holding(v *Verdict) string {
 	var out []string
 	for l := range numLevels {
 		switch {
-		case v.Holds(l, true):
+		case v.holds(l, true):
 			out = append(out, "strict "+l.String())
-		case v.Holds(l, false):
+		case v.holds(l, false):
 			out = append(out, l.String())
 		}
 	}

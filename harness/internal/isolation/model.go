@@ -1,7 +1,6 @@
 package isolation
 
 import (
-	"fmt"
 	"strings"
 )
 
@@ -26,12 +25,7 @@ type Model struct {
 }
 
 // String returns a name such as "strong-session-serializable".
-func (m Model) String() string {
-	if m.Order >= numOrders {
-		return fmt.Sprintf("Order(%d) %v", m.Order, m.Level)
-	}
-	return orderPrefixes[m.Order] + m.Level.String()
-}
+func (m Model) String() string { return orderPrefixes[m.Order] + m.Level.String() }
 
 // Models returns all models, ordered so that none implies a later one.
 func Models() (all []Model) {

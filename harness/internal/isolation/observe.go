@@ -73,15 +73,13 @@ func (v *view) found(p Phenomenon, txns []int, because ...string) {
 	f.Level = v.lowest(txns)
 }
 
-func (h *History) lowest(txns []int) Level {
+func (x *index) lowest(txns []int) Level {
 	l := numLevels
 	for _, t := range txns {
-		l = min(l, h.Txns[t].Level)
+		l = min(l, x.h.Txns[t].Level)
 	}
 	return l
 }
-
-func (x *index) lowest(txns []int) Level { return x.h.lowest(txns) }
 
 func (v *view) name(t int32) string { return v.h.TxnName(int(t)) }
 

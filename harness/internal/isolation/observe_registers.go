@@ -104,19 +104,10 @@ func (v *view) op(ver int32) *Op { return &v.h.Txns[v.vers[ver].txn].Ops[v.vers[
 func (v *view) rings() {
 	n := len(v.vers) + len(v.h.Keys)
 	waits := make([]int32, n) // how many versions are before it
-	start := make([]int32, n+1)
 	for _, p := range v.pairs {
 		waits[p.after]++
-		start[p.before+1]++
 	}
-	for i := range n {
-		start[i+1] += start[i]
-	}
-	after, fill := make([]int32, len(v.pairs)), append([]int32(nil), start...)
-	for _, p := range v.pairs {
-		after[fill[p.before]] = p.after
-		fill[p.before]++
-	}
+	start, next := byVersion(n, v.pairs, func(p pair) int32 { return p.before })
 	var ready []int32
 	for i, w := range waits {
 		if w == 0 {
@@ -127,9 +118,9 @@ func (v *view) rings() {
 	for ; len(ready) > 0; done++ {
 		at := ready[len(ready)-1]
 		ready = ready[:len(ready)-1]
-		for _, w := range after[start[at]:start[at+1]] {
-			if waits[w]--; waits[w] == 0 {
-				ready = append(ready, w)
+		for _, p := range next[start[at]:start[at+1]] {
+			if waits[p.after]--; waits[p.after] == 0 {
+				ready = append(ready, p.after)
 			}
 		}
 	}

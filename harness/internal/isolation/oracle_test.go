@@ -380,7 +380,7 @@ func TestAgainstAllOrders(t *testing.T) {
 			{SnapshotIsolation, false, snapshot(h, false)},
 			{SnapshotIsolation, true, snapshot(h, true)},
 		} {
-			if got := v.Holds(c.level, c.strict); got != c.want {
+			if got := v.holds(c.level, c.strict); got != c.want {
 				t.Fatalf("seed %d: %v (strict %v): holds %v, by all orders %v\n%s\n%s", seed, c.level, c.strict, got, c.want, text(h), names(v.Anomalies))
 			}
 			if c.want {
@@ -425,7 +425,7 @@ func TestUnknownOrder(t *testing.T) {
 		v := check(t, h)
 		for _, l := range Levels {
 			for _, strict := range []bool{false, true} {
-				switch was, is := known.Holds(l, strict), v.Holds(l, strict); {
+				switch was, is := known.holds(l, strict), v.holds(l, strict); {
 				case was && !is:
 					t.Fatalf("seed %d: %v, strict %v, does not hold: %s; with the order known it does\n%s", seed, l, strict, names(v.Anomalies), text(h))
 				case !was && is:

@@ -1,7 +1,5 @@
 package isolation
 
-import "fmt"
-
 // A Phenomenon is a kind of anomaly. Adya's names are used where they exist.
 type Phenomenon uint8
 
@@ -52,12 +50,7 @@ var phenomenonNames = [numPhenomena]string{
 	"G0", "G1c", "lost update", "G-single", "long fork", "G2",
 }
 
-func (p Phenomenon) String() string {
-	if p < numPhenomena {
-		return phenomenonNames[p]
-	}
-	return fmt.Sprintf("Phenomenon(%d)", uint8(p))
-}
+func (p Phenomenon) String() string { return phenomenonNames[p] }
 
 // An Anomaly is an occurrence of a phenomenon, with the transactions involved.
 type Anomaly struct {
@@ -141,12 +134,7 @@ const (
 
 var edgeNames = [numEdgeKinds]string{"ww", "wr", "rw", "rw (predicate)", "real time", "process order", "follows"}
 
-func (k EdgeKind) String() string {
-	if k < numEdgeKinds {
-		return edgeNames[k]
-	}
-	return fmt.Sprintf("EdgeKind(%d)", uint8(k))
-}
+func (k EdgeKind) String() string { return edgeNames[k] }
 
 // anti reports whether k is an anti-dependency.
 func (k EdgeKind) anti() bool { return k == ReadWrite || k == PredicateRead }

@@ -229,7 +229,7 @@ func TestBudget(t *testing.T) {
 	v.steps = 1000
 	v.search()
 	for _, m := range Models() {
-		if j := v.Judge(m); j.Outcome != Undecided || !strings.Contains(j.Reason, "limit of 1000 steps") || v.Holds(m.Level, m.Order == RealTimeOrder) {
+		if j := v.Judge(m); j.Outcome != Undecided || !strings.Contains(j.Reason, "limit of 1000 steps") || v.holds(m.Level, m.Order == RealTimeOrder) {
 			t.Errorf("%v: %+v", m, j)
 		}
 	}

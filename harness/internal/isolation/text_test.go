@@ -121,12 +121,8 @@ func TestInvalid(t *testing.T) {
 		"operation 1: version 0 is the initial version and cannot be a deletion": {Keys: []Key{{"x", 0}}, Txns: []Txn{{Ops: []Op{{Kind: ReadRegister, Gone: true}}}}},
 		`key "x" refers to scope 2, but the history has 1`:                       {Scopes: []string{"s"}, Keys: []Key{{"x", 2}}},
 	} {
-		err := h.Validate()
-		if err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := Check(h); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %s", err, want)
-		}
-		if _, other := Check(h); other == nil || err != nil && other.Error() != err.Error() {
-			t.Errorf("Check says %v, Validate %v", other, err)
 		}
 	}
 }

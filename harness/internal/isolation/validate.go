@@ -8,16 +8,6 @@ type invalidError struct {
 	what    string
 }
 
-// Validate returns an error if h is malformed: an index is out of range, a version
-// of a key is written twice, or a key is used as both a list and a register.
-func (h *History) Validate() error {
-	_, wrong := newIndex(h)
-	if wrong == nil {
-		return nil
-	}
-	return wrong.in(h)
-}
-
 // in is the error with the names of the history.
 func (e *invalidError) in(h *History) error {
 	switch {

@@ -24,8 +24,7 @@ type Config struct {
 	Seed     uint64
 	Parallel bool // each worker is a goroutine, so runs are not reproducible
 
-	// Vacuum is the number of transactions that end between two vacuums. The default is
-	// 16, and a negative value disables vacuum.
+	// Vacuum is the number of transactions that end between two vacuums. The default is 16.
 	Vacuum int
 
 	// Handover makes some transactions read through another worker's snapshot. The
@@ -198,7 +197,7 @@ func (r *run) last(retains, lags bool) error {
 		w.tx = nil
 		return values, nil
 	}
-	if _, err := read(); err != nil || r.cfg.Vacuum < 0 || !retains {
+	if _, err := read(); err != nil || !retains {
 		return err
 	}
 	w.removed += r.store.Vacuum()

@@ -122,7 +122,7 @@ func (w *worker) finish(s isolation.Status) {
 	w.rec.Status, w.rec.Completed = s, r.clock.Add(1)
 	w.done = append(w.done, w.rec)
 	w.tx = nil
-	if every := int64(r.cfg.Vacuum); every > 0 && r.ended.Add(1)%every == 0 {
+	if r.ended.Add(1)%int64(r.cfg.Vacuum) == 0 {
 		w.removed += r.store.Vacuum()
 	}
 }
