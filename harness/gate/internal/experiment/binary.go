@@ -8,12 +8,6 @@ import (
 	"time"
 )
 
-// A Binary is a test binary, as built by go test -c.
-type Binary struct {
-	Path string // path of the executable
-	Dir  string // the package's directory, in which it runs
-}
-
 // A Benchmark identifies a leaf benchmark: one that prints a result, instead of only running
 // sub-benchmarks.
 type Benchmark struct {

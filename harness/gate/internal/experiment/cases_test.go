@@ -71,7 +71,8 @@ func mustMeasure(t *testing.T, o Options) (*Experiment, *State) {
 	cfg := e.Config()
 	cfg.Budget = e.Left()
 	cfg.Progress = func(p Progress) {
-		if c := e.candidate(p.Subject.Benchmark); p.Report.Verdict == Pass && (c.look.dependent() || c.concurrent && o.LacksCPU) {
+		if c := e.candidate(p.Report.Benchmark); p.Report.Verdict == Pass &&
+			(c.look.dependent() || c.concurrent && o.LacksCPU) {
 			t.Errorf("the progress shows a PASS that the result will not have: %v", p.Report)
 		}
 	}

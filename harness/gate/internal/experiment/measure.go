@@ -22,8 +22,8 @@ func (e *Experiment) candidate(b Benchmark) *candidate {
 func (e *Experiment) runner(side Side, b Benchmark, layout uint64) runner {
 	tree, dir := e.sides.Trees[side], e.sides.Pair(b.Package).Sides[side].Dir
 	return runner{
-		Binary: Binary{Path: e.sides.Binary(int(side), b.Package, layout), Dir: dir},
-		cpus:   e.cpus(b), procs: b.CPUs, timeout: cmp.Or(e.Timeout, patience), now: e.Now,
+		path: e.sides.Binary(int(side), b.Package, layout), dir: dir,
+		cpus: e.cpus(b), procs: b.CPUs, timeout: cmp.Or(e.Timeout, patience), now: e.Now,
 		flags: e.sides.Args, env: tree.TestEnviron(dir), wrapper: tree.Wrapper(),
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"xidlab/harness/gate/internal/benchout"
+	"xidlab/internal/format"
 )
 
 // A Unit says how to judge a custom metric, as a Unit line of the Go benchmark data format does.
@@ -42,8 +43,7 @@ func (m Metric) String() string {
 		if value == nil {
 			return "no"
 		}
-		rounded, _ := strconv.ParseFloat(strconv.FormatFloat(*value, 'g', 12, 64), 64) // hides the error of a median
-		return plain(rounded)
+		return format.Significant(*value, 12) // hides the error of a median
 	}
 	return fmt.Sprintf("%s → %s %s", text(m.A), text(m.B), m.Unit)
 }

@@ -21,7 +21,7 @@ func BenchmarkGained(b *testing.B) { «b.Skip()|takes(b, 1000)» }
 	matches(t, printed(t, e.Result(s)), `Required +INCONCLUSIVE`, `Slower +INCONCLUSIVE`, `Same +unmeasured`,
 		`does not cover 1 benchmark, .*: Same;`, `0 of 2 benchmarks pass, .* 1 unmeasured, 2 new\n`)
 	var order []string
-	cfg.Budget, cfg.Progress = ample, func(p Progress) { order = append(order, p.Subject.String()) }
+	cfg.Budget, cfg.Progress = ample, func(p Progress) { order = append(order, p.Report.Benchmark.String()) }
 	finish(t, cfg, s)
 	wantOutcomes(t, e.Result(s), Fail,
 		map[string]string{"Required": "PASS", "Same": "PASS", "Slower": "FAIL", "Gained": "new", "New": "new"})

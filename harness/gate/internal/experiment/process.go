@@ -17,9 +17,10 @@ import (
 
 // A runner starts processes of one test binary.
 type runner struct {
-	Binary
-	cpus    []int // to pin to; none: unpinned
-	procs   int   // GOMAXPROCS
+	path    string // of the binary, as built by go test -c
+	dir     string // the package's directory, in which it runs
+	cpus    []int  // to pin to; none: unpinned
+	procs   int    // GOMAXPROCS
 	timeout time.Duration
 	now     func() time.Time
 	flags   []string // the user's test flags
@@ -71,9 +72,9 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 	defer cancel(nil)
 	procs := strconv.Itoa(r.procs)
 	stdout, stderr, flush := out.Writers()
-	args = slices.Concat(r.wrapper, []string{r.Path, "-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args, r.flags)
+	args = slices.Concat(r.wrapper, []string{r.path, "-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args, r.flags)
 	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = r.Dir, r.env, stdout, stderr
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = r.dir, r.env, stdout, stderr
 	// -test.cpu alone takes effect after package initialization and TestMain.
 	cmd.Env = append(cmd.Environ(), "GOMAXPROCS="+procs)
 	cmd.WaitDelay = time.Second

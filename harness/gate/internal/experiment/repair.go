@@ -82,7 +82,7 @@ func (e *Experiment) lackedFile(ctx context.Context, b Benchmark, failure string
 // reason than a data file of the change.
 func (e *Experiment) needsWorkingTree(ctx context.Context, b Benchmark) bool {
 	r := e.runner(A, b, e.First[0])
-	r.Path = e.runner(B, b, e.First[0]).Path
+	r.path = e.runner(B, b, e.First[0]).path
 	_, err := r.sample(ctx, b, iterations(1))
 	dir := e.sides.Trees[B].InRepository(e.sides.Pair(b.Package).Sides[B].Dir)
 	return err != nil && err != errNoTime && !slices.ContainsFunc(e.base.Changed, func(file string) bool {

@@ -82,7 +82,6 @@ type Subject struct {
 
 // A Progress describes the latest block and how far the run has advanced.
 type Progress struct {
-	Subject *Subject
 	Report  Report // the current report for the benchmark
 	Decided int    // number of benchmarks that have a verdict, and of all benchmarks
 	Total   int
@@ -158,7 +157,7 @@ func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Dura
 			if cfg.amend != nil {
 				r = cfg.amend(r)
 			}
-			cfg.Progress(Progress{Subject: s.Subjects[at], Report: r, Decided: q.decided(), Total: len(s.Subjects), Left: left})
+			cfg.Progress(Progress{Report: r, Decided: q.decided(), Total: len(s.Subjects), Left: left})
 		}
 	}
 }
