@@ -10,6 +10,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"xidlab/internal/test/testfile"
 )
 
 var withBrowser = flag.String("browser", "", "print the paper with this browser, and look at the pages")
@@ -34,9 +36,7 @@ func look(t *testing.T, page []byte) string {
 	t.Helper()
 	at := filepath.Join(t.TempDir(), "page.html")
 	page = bytes.ReplaceAll(page, []byte("@media print"), []byte("@media all"))
-	if err := os.WriteFile(at, bytes.Replace(page, []byte("</head>"), []byte(probe+"</head>"), 1), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, at, strings.Replace(string(page), "</head>", probe+"</head>", 1))
 	out, err := headless(context.Background(), *withBrowser, t.TempDir(), "--window-size=900,1200", "--virtual-time-budget=10000", "--dump-dom", "file://"+at)
 	if err != nil {
 		t.Fatal(err)
@@ -70,10 +70,7 @@ func TestPrinted(t *testing.T) {
 	if err := printPage(context.Background(), *withBrowser, made, at); err != nil {
 		t.Fatal(err)
 	}
-	pdf, err := os.ReadFile(at)
-	if err != nil {
-		t.Fatal(err)
-	}
+	pdf := []byte(testfile.Read(t, at))
 	if n := pagesOf(pdf); n < 8 || n > 12 {
 		t.Errorf("%d pages; 8 to 12 are wanted", n)
 	}

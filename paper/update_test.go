@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/internal/test/testfile"
 )
 
 const samplePaper = `# On snapshots
@@ -115,9 +116,7 @@ func slower(t *testing.T, dir, variant string, by float64) (changed int) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(name, append(raw, '\n'), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, name, string(raw)+"\n")
 	}
 	return changed
 }

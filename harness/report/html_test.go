@@ -24,16 +24,10 @@ func TestSizeAndOrder(t *testing.T) {
 	}
 	large := append(slices.DeleteFunc(slices.Clone(paper), func(f File) bool { return f.Run != nil }), File{Run: sample.Large()})
 	for name, files := range map[string][]File{"the paper": paper, "ten variants on 192 CPUs": large} {
-		r, err := New(files, Options{Variants: known})
-		if err != nil {
-			t.Fatal(err)
-		}
-		var page strings.Builder
-		if err := WriteHTML(&page, r); err != nil {
-			t.Fatal(err)
-		}
-		if page.Len() > 1_500_000 {
-			t.Errorf("%s: %d bytes", name, page.Len())
+		r := mustNew(t, files, Options{Variants: known})
+		page := written(t, WriteHTML, r)
+		if len(page) > 1_500_000 {
+			t.Errorf("%s: %d bytes", name, len(page))
 		}
 		var open []string
 		for _, s := range r.Sections {
@@ -65,10 +59,7 @@ func TestOmittedPlotNamesItsCommand(t *testing.T) {
 
 func TestOnlyTheLastLevelShortensASection(t *testing.T) {
 	run := sample.Run(sample.Work{Workload: "txn", Threads: 1, Times: map[string]float64{"rwmutex": 40, "epoch": 20}})
-	r, err := New([]File{{Run: run}}, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := mustNew(t, []File{{Run: run}}, Options{})
 	r.Sections = nil
 	for _, plots := range []int{2, mostPlots + 3} {
 		s := &section{Blocks: []block{&dataTable{}}}

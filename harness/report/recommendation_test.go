@@ -83,15 +83,9 @@ func evidenceOf(kind string) *evidence.File {
 // checked reports on a run that epoch wins, together with files.
 func checked(t *testing.T, files ...File) (r *Report, markdown string) {
 	t.Helper()
-	r, err := New(append(files, File{Run: sample.Run(sample.Work{Workload: "txn", Threads: 2, Times: three})}), Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var b strings.Builder
-	if err := WriteMarkdown(&b, r); err != nil {
-		t.Fatal(err)
-	}
-	return r, b.String()
+	run := sample.Run(sample.Work{Workload: "txn", Threads: 2, Times: three})
+	r = mustNew(t, append(files, File{Run: run}), Options{})
+	return r, written(t, WriteMarkdown, r)
 }
 
 func TestViolationIsNeverRecommended(t *testing.T) {
@@ -189,10 +183,7 @@ func TestWhichRunDecides(t *testing.T) {
 		"failed":      {failed, full, "Choose sharded: it has 1.81× the throughput of rwmutex when measured alone on 2 CPUs.\nNot recommended: epoch violates"},
 		"fixed":       {full, failed, "Choose epoch"},
 	} {
-		r, err := New(current([]File{{Run: c.newer}, {Run: c.older}}), Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
+		r := mustNew(t, current([]File{{Run: c.newer}, {Run: c.older}}), Options{})
 		if !strings.Contains(all(r), c.want) {
 			t.Errorf("%s: %s", name, all(r))
 		}

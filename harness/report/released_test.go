@@ -25,10 +25,7 @@ func storedVerdict(t *testing.T, title, file string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := New([]File{{Path: file, Run: run}}, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := mustNew(t, []File{{Path: file, Run: run}}, Options{})
 	text := "== " + title + "\n"
 	for _, sentence := range page.Answer {
 		text += sentence.Plain() + "\n"

@@ -3,6 +3,7 @@ package report
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,11 +28,26 @@ func of(t *testing.T, runs ...*measured.Run) *Report {
 	for i, r := range runs {
 		files = append(files, File{Path: fmt.Sprintf("results/m/2026010%dT030405Z.json", i+1), Run: r})
 	}
-	r, err := New(files, Options{Variants: known})
+	return mustNew(t, files, Options{Variants: known})
+}
+
+func mustNew(t *testing.T, files []File, o Options) *Report {
+	t.Helper()
+	r, err := New(files, o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return r
+}
+
+// written returns r in the format of write.
+func written(t *testing.T, write func(io.Writer, *Report) error, r *Report) string {
+	t.Helper()
+	var b strings.Builder
+	if err := write(&b, r); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
 }
 
 // all is the words of the answer.
@@ -174,15 +190,8 @@ func TestMarkdownFits(t *testing.T) {
 		}
 		files = append(files, File{Path: e.Kind + ".json", Evidence: e})
 	}
-	r, err := New(files, Options{Variants: known})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var b bytes.Buffer
-	if err := WriteMarkdown(&b, r); err != nil {
-		t.Fatal(err)
-	}
-	text := b.String()
+	r := mustNew(t, files, Options{Variants: known})
+	text := written(t, WriteMarkdown, r)
 	if n := utf8.RuneCountInString(text); n > 65536 {
 		t.Errorf("%d characters; GitHub takes 65536", n)
 	}
@@ -206,10 +215,7 @@ func TestCommands(t *testing.T) {
 	for _, e := range sample.Evidence() {
 		files = append(files, File{Path: e.Kind + ".json", Evidence: e})
 	}
-	r, err := New(files, Options{Variants: known})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := mustNew(t, files, Options{Variants: known})
 	figures, ids := 0, map[string]bool{}
 	for _, s := range r.Sections {
 		for _, b := range s.Blocks {
@@ -235,11 +241,7 @@ func TestCommands(t *testing.T) {
 // TestNoTypedFigures: what the templates and the words of this package say by
 // themselves has no figures of measurements in it.
 func TestNoTypedFigures(t *testing.T) {
-	var b bytes.Buffer
-	if err := WriteMarkdown(&b, of(t, sample.Run())); err != nil {
-		t.Fatal(err)
-	}
-	text, _, _ := strings.Cut(b.String(), "## Glossary")
+	text, _, _ := strings.Cut(written(t, WriteMarkdown, of(t, sample.Run())), "## Glossary")
 	for _, allowed := range []string{`[0-9-]+ [0-9:]+ UTC`, "`[^`]*`", `0-1`, `AMD EPYC 7R13[^|\n]*`, `L\d[di]? \d+K`, `\d+ bytes`, `over \d %`, `1000 operations`, `linux/[^ ]* [0-9.]+`, `go1[0-9.]+, GOMAXPROCS 2`, `20 ns`, `\| NUMA nodes \| 1 \|`, `0 variants`, `2 CPUs`, `0 of 0`, `v0\.1\.0`, `1m40s`, `spectre.v1|spectre\\_v1`} {
 		text = regexp.MustCompile(allowed).ReplaceAllString(text, "")
 	}
@@ -259,19 +261,13 @@ func TestMachines(t *testing.T) {
 	found := sample.Evidence()[0]
 	found.Env.Kernel = "another"
 	found.Started = a.Started.Add(time.Hour)
-	r, err := New([]File{{Path: "b.json", Evidence: found}, {Path: "a.json", Run: a}}, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := mustNew(t, []File{{Path: "b.json", Evidence: found}, {Path: "a.json", Run: a}}, Options{})
 	if when := moment(a.Started); !strings.Contains(r.Subtitle, when) {
 		t.Errorf("%q is not of %s, when the times were taken", r.Subtitle, when)
 	}
-	var page bytes.Buffer
-	if err := WriteMarkdown(&page, r); err != nil {
-		t.Fatal(err)
-	}
+	page := written(t, WriteMarkdown, r)
 	for _, want := range []string{"Machine `" + a.Env.Fingerprint(), "`b.json` is from another machine, `" + found.Env.Fingerprint()} {
-		if !strings.Contains(page.String(), want) {
+		if !strings.Contains(page, want) {
 			t.Errorf("the page has no %q", want)
 		}
 	}
@@ -292,19 +288,13 @@ func TestEscaped(t *testing.T) {
 		}
 	}
 	r := of(t, run)
-	var page, md bytes.Buffer
-	if err := WriteHTML(&page, r); err != nil {
-		t.Fatal(err)
-	}
-	if err := WriteMarkdown(&md, r); err != nil {
-		t.Fatal(err)
-	}
+	page, md := written(t, WriteHTML, r), written(t, WriteMarkdown, r)
 	for _, bad := range []string{"<script", "<img", "<b>"} {
-		if strings.Contains(strings.Replace(page.String(), "<script>"+script, "", 1), bad) {
+		if strings.Contains(strings.Replace(page, "<script>"+script, "", 1), bad) {
 			t.Errorf("the page has a %s", bad)
 		}
 	}
-	if bad := regexp.MustCompile("(?m)^[^`]*(`[^`]*`[^`]*)*<(script|img|b>)").FindString(md.String()); bad != "" {
+	if bad := regexp.MustCompile("(?m)^[^`]*(`[^`]*`[^`]*)*<(script|img|b>)").FindString(md); bad != "" {
 		t.Errorf("the Markdown has %q", bad)
 	}
 }

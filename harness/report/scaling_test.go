@@ -28,20 +28,15 @@ func TestCurveFollowsTheVerdict(t *testing.T) {
 	} {
 		r := of(t, run)
 		r.Sections = nil // they are slow to draw
-		var page, md strings.Builder
-		if err := WriteHTML(&page, r); err != nil {
-			t.Fatal(err)
-		}
 		var plots []string
-		for _, m := range saved.FindAllStringSubmatch(page.String(), -1) {
+		for _, m := range saved.FindAllStringSubmatch(written(t, WriteHTML, r), -1) {
 			plots = append(plots, m[1])
 		}
 		if fmt.Sprint(plots) != want {
 			t.Errorf("%d CPUs: the report opens with %v, want %s", run.Env.CPUs(), plots, want)
 		}
-		err := WriteMarkdown(&md, r)
-		if err != nil || r.Curve != nil && !strings.Contains(md.String(), r.Curve.Chart.Title()) {
-			t.Errorf("%d CPUs: the Markdown lacks the curve (%v)", run.Env.CPUs(), err)
+		if md := written(t, WriteMarkdown, r); r.Curve != nil && !strings.Contains(md, r.Curve.Chart.Title()) {
+			t.Errorf("%d CPUs: the Markdown lacks the curve", run.Env.CPUs())
 		}
 	}
 }
@@ -69,13 +64,11 @@ func TestFitsAreInTables(t *testing.T) {
 }
 
 func TestReportNamesTheCPUsInUse(t *testing.T) {
-	r, md := machine(1), new(strings.Builder)
+	r := machine(1)
 	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-63", "0-63", 64, measured.RunFacts{Procs: 1}
-	if err := WriteMarkdown(md, of(t, r)); err != nil {
-		t.Fatal(err)
-	}
+	md := written(t, WriteMarkdown, of(t, r))
 	for _, want := range []string{"limited to 1", "GOMAXPROCS 1", "beyond 1 CPU"} {
-		if !strings.Contains(md.String(), want) {
+		if !strings.Contains(md, want) {
 			t.Errorf("the report lacks %q", want)
 		}
 	}

@@ -17,11 +17,8 @@ func TestOpensWithScorecard(t *testing.T) {
 	const hostile = "<script>x</script>"
 	run := scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: hostile, Alone: 1, Trace: 1, Store: 1})...)
 	run.Designs = evidence.Designs{{Variant: "sharded", Models: "SomeDB"}}
-	var html strings.Builder
-	if err := WriteHTML(&html, of(t, run)); err != nil {
-		t.Fatal(err)
-	}
-	shown := regexp.MustCompile(`<p class="method" hidden>.*`).ReplaceAllString(html.String(), "")
+	html := written(t, WriteHTML, of(t, run))
+	shown := regexp.MustCompile(`<p class="method" hidden>.*`).ReplaceAllString(html, "")
 	if n := strings.Count(shown, "(SomeDB)"); n != 2 || strings.Contains(shown, hostile) || strings.Contains(shown, "was not checked") {
 		t.Errorf("the caveat about the model appears %d times, a name is not escaped, or the check is missing", n)
 	}
@@ -37,11 +34,7 @@ func TestFindingsOfOlderRuns(t *testing.T) {
 	old, newer := scorecardtest.Run(scorecardtest.Three()...), scorecardtest.Run(scorecardtest.Three()...)
 	newer.Started = old.Started.Add(time.Hour)
 	current := func() *Report {
-		r, err := New(current([]File{{Run: newer}, {Run: old}}), Options{})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return r
+		return mustNew(t, current([]File{{Run: newer}, {Run: old}}), Options{})
 	}
 	old.Checks[2].Violation = "a race"
 	old.Designs = evidence.Designs{{Variant: "epoch", Source: "1"}}
