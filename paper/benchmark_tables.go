@@ -34,7 +34,7 @@ func rivalsTable(out *cells, f *file, _ *call, _ style) grid {
 	for _, rival := range rivals {
 		cases = append(cases, f.linesBelow(prefix+rival+"/")...)
 	}
-	for _, name := range distinct(cases, func(name string) string { return name }) {
+	for _, name := range format.Distinct(cases, func(name string) string { return name }) {
 		workload, workers := params.Cut(name, "workers")
 		row := []string{format.Code(workload), workers}
 		for _, rival := range rivals {

@@ -27,7 +27,6 @@ type exhibit struct {
 type drawing struct {
 	path string // from the module's root
 	svg  []byte
-	from string
 }
 
 // exhibitsOf numbers the figures and tables of a text.
@@ -156,7 +155,7 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 			if err != nil {
 				return value{}, err
 			}
-			e.charts[key] = &drawing{path: "paper/figures/" + file + ".svg", svg: svg, from: f.path}
+			e.charts[key] = &drawing{path: "paper/figures/" + file + ".svg", svg: svg}
 		}
 		return value{text: e.picture(e.charts[key].path, chart.Alt(), name, c.args[1]), block: true, from: []string{f.path}}, nil
 	}

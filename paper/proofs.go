@@ -38,7 +38,7 @@ func evidenceVerb(figures func(*evidence.File, style) map[string]value, usage st
 }
 
 func explored(f *evidence.File, _ style) map[string]value {
-	return map[string]value{"wrong": countValue(f.Explore.Totals("", "").States[evidence.Wrong])}
+	return map[string]value{"wrong": countValue(f.Explore.Totals("").States[evidence.Wrong])}
 }
 
 // mutants counts as faults those that are derived from a variant, whose name precedes their own.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"xidlab/harness/verdict/compare"
+	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/stats"
@@ -43,18 +44,21 @@ func (f filter) pick(run *measured.Run) (*measured.Row, error) {
 	}
 	list := rows(func(r *measured.Row) bool { return r.FullName() == f.workload })
 	if len(list) == 0 {
-		return nil, unknown("workload", f.workload, distinct(rows(func(*measured.Row) bool { return true }), (*measured.Row).FullName))
+		return nil, unknown("workload", f.workload,
+			format.Distinct(rows(func(*measured.Row) bool { return true }), (*measured.Row).FullName))
 	}
 	of := slices.DeleteFunc(slices.Clone(list), func(r *measured.Row) bool { return r.Variant != f.variant })
 	if len(of) == 0 {
-		return nil, unknown("variant of "+f.workload, f.variant, distinct(list, func(r *measured.Row) string { return r.Variant }))
+		return nil, unknown("variant of "+f.workload, f.variant,
+			format.Distinct(list, func(r *measured.Row) string { return r.Variant }))
 	}
 	fit := slices.DeleteFunc(slices.Clone(of), func(r *measured.Row) bool {
 		return f.threads != "" && strconv.Itoa(r.Threads) != f.threads ||
 			f.pinned != "" && strconv.FormatBool(r.Pinned) != f.pinned || f.gc != "" && r.GC != f.gc
 	})
 	if len(fit) == 0 {
-		return nil, unknown("benchmark case", fmt.Sprintf("%s threads=%s pinned=%s gc=%s", f.workload, cmp.Or(f.threads, "any"), cmp.Or(f.pinned, "any"), cmp.Or(f.gc, "any")), distinct(of, mode))
+		return nil, unknown("benchmark case", fmt.Sprintf("%s threads=%s pinned=%s gc=%s", f.workload, cmp.Or(f.threads, "any"), cmp.Or(f.pinned, "any"), cmp.Or(f.gc, "any")),
+			format.Distinct(of, mode))
 	}
 	for _, better := range []func(*measured.Row) bool{
 		func(r *measured.Row) bool { return r.Pinned },
@@ -65,7 +69,8 @@ func (f filter) pick(run *measured.Run) (*measured.Row, error) {
 		}
 	}
 	if len(fit) > 1 {
-		return nil, fmt.Errorf("%s of %s is ambiguous: choose one of %s", f.workload, f.variant, strings.Join(distinct(fit, mode), "; "))
+		return nil, fmt.Errorf("%s of %s is ambiguous: choose one of %s", f.workload, f.variant,
+			strings.Join(format.Distinct(fit, mode), "; "))
 	}
 	return fit[0], nil
 }

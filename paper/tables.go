@@ -45,24 +45,14 @@ func tables() map[string]table {
 	}
 }
 
-// distinct returns the keys of a list, each once, in order of appearance.
-func distinct[T any, K comparable](list []T, key func(T) K) (keys []K) {
-	for _, x := range list {
-		if k := key(x); !slices.Contains(keys, k) {
-			keys = append(keys, k)
-		}
-	}
-	return keys
-}
-
 // workloadsOf returns the workloads of a run, with their parameters, in its order.
 func workloadsOf(run *measured.Run) []string {
-	return distinct(run.Measured(), (*measured.Row).FullName)
+	return format.Distinct(run.Measured(), (*measured.Row).FullName)
 }
 
 // threadsOf returns the numbers of threads of a run, ascending.
 func threadsOf(run *measured.Run) []int {
-	list := distinct(run.Measured(), func(r *measured.Row) int { return r.Threads })
+	list := format.Distinct(run.Measured(), func(r *measured.Row) int { return r.Threads })
 	slices.Sort(list)
 	return list
 }
@@ -200,7 +190,7 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 	lines = slices.DeleteFunc(lines, func(l costs.Line) bool {
 		return only != "" && l.Variant != only
 	})
-	threads := distinct(lines, func(l costs.Line) int { return l.Threads })
+	threads := format.Distinct(lines, func(l costs.Line) int { return l.Threads })
 	slices.Sort(threads)
 	g := grid{head: []string{"operation"}, align: "l"}
 	for _, n := range threads {

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"html/template"
 	"slices"
 	"strings"
@@ -99,20 +98,4 @@ func literal(s string) richText {
 		s = strings.ReplaceAll(s, "**", "* *")
 	}
 	return richText(strings.ReplaceAll(s, "`", "'"))
-}
-
-// theme is the style sheet of the charts, in which the reader chooses the colours by
-// the buttons of the page instead of an attribute, which would take a script.
-func theme() (string, error) {
-	css := plot.CSS()
-	for _, r := range [][2]string{
-		{":root:not([data-theme=light])", ":root:not(:has(#theme-light:checked))"},
-		{":root[data-theme=dark]", ":root:has(#theme-dark:checked)"},
-	} {
-		if !strings.Contains(css, r[0]) {
-			return "", fmt.Errorf("report: the style sheet of the charts has no %s", r[0])
-		}
-		css = strings.ReplaceAll(css, r[0], r[1])
-	}
-	return css, nil
 }

@@ -60,7 +60,7 @@ func exploreTable(e *evidence.Explore) *dataTable {
 		"Variant", "Complete", "Bounded", "Incomplete", "Not searched", "Lacks an interface", "Violations",
 		"Executions", "Longest, steps")
 	for _, name := range e.Subjects() {
-		x := e.Totals("", name)
+		x := e.Totals(name)
 		count := func(state string, mark mark) tableCell {
 			if x.States[state] == 0 {
 				return textCell(none)

@@ -96,10 +96,6 @@ func render(r *Report, level detail, drawn map[*figure]drawing) ([]byte, error) 
 	if err != nil {
 		return nil, err
 	}
-	colours, err := theme()
-	if err != nil {
-		return nil, err
-	}
 	source := strings.ReplaceAll(script, "\r\n", "\n") // as a browser hashes it
 	hash := sha256.Sum256([]byte(source))
 	var b bytes.Buffer
@@ -110,7 +106,7 @@ func render(r *Report, level detail, drawn map[*figure]drawing) ([]byte, error) 
 		Style        template.CSS
 		Script       template.JS
 		ScriptHash   string
-	}{r, r.opening, lead, beside, template.CSS(colours + style + hiding(r.Variants)), template.JS(source),
+	}{r, r.opening, lead, beside, template.CSS(plot.CSS() + style + hiding(r.Variants)), template.JS(source),
 		base64.StdEncoding.EncodeToString(hash[:])})
 	return b.Bytes(), err
 }

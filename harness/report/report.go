@@ -113,13 +113,12 @@ type figure struct {
 	machine string // its fingerprint
 }
 
-func (paragraph) block()     {}
-func (note) block()          {}
-func (list) block()          {}
-func (heading) block()       {}
-func (*dataTable) block()    {}
-func (*figure) block()       {}
-func (*shellCommand) block() {}
+func (paragraph) block()  {}
+func (note) block()       {}
+func (list) block()       {}
+func (heading) block()    {}
+func (*dataTable) block() {}
+func (*figure) block()    {}
 
 func (s *section) add(blocks ...block)       { s.Blocks = append(s.Blocks, blocks...) }
 func (s *section) say(t richText)            { s.add(paragraph{t}) }

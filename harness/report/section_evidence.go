@@ -87,16 +87,11 @@ func noteViolations(s *section, searches []evidence.Search) {
 
 // waits is what waits for a thread that stands still, by variant and operation.
 func (m *model) waits(s *section, f *evidence.File) {
-	var subjects, operations []string
+	subjects := format.Distinct(f.Explore.Waits, func(w evidence.Wait) string { return w.Subject })
+	operations := format.Distinct(f.Explore.Waits, func(w evidence.Wait) string { return w.Operation })
 	type call struct{ subject, operation string }
 	known := map[call]evidence.Wait{} // of all programs together
 	for _, w := range f.Explore.Waits {
-		if !slices.Contains(subjects, w.Subject) {
-			subjects = append(subjects, w.Subject)
-		}
-		if !slices.Contains(operations, w.Operation) {
-			operations = append(operations, w.Operation)
-		}
 		of := call{w.Subject, w.Operation}
 		if k, ok := known[of]; ok {
 			if k.Blocked != "" {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"xidlab/internal/format"
 )
 
 // A Prediction is the throughput of variants on a simulated machine. Nothing in it was measured.
@@ -107,11 +109,8 @@ func (p *Prediction) Workloads() [][]Curve {
 }
 
 // Variants returns the variants that have a curve, in order of appearance.
-func (p *Prediction) Variants() (names []string) {
-	for _, curves := range groupBy(p.Curves, func(c Curve) string { return c.Variant }) {
-		names = append(names, curves[0].Variant)
-	}
-	return names
+func (p *Prediction) Variants() []string {
+	return format.Distinct(p.Curves, func(c Curve) string { return c.Variant })
 }
 
 func groupBy[S ~[]E, E Curve | Case | Withheld](list S, key func(E) string) (groups []S) {
@@ -138,11 +137,11 @@ type Crossover struct {
 
 const tiedWithin = 1.05
 
-// CrossoverOf compares the curves of one workload. It needs at least two that reach the highest
-// core count.
-func CrossoverOf(curves []Curve) (x Crossover, ok bool) {
-	all := curves
-	curves = nil
+// Crossover compares the curves of one workload of p. It needs at least two that reach the highest core count. It
+// leaves the hypothetical curves out, and counts the variants without any figure as ended.
+func (p *Prediction) Crossover(of []Curve) (x Crossover, ok bool) {
+	all := slices.DeleteFunc(slices.Clone(of), Curve.hypothetical)
+	var curves []Curve
 	for _, c := range all {
 		if len(c.Points) == len(Longest(all).Points) {
 			curves = append(curves, c)
@@ -154,18 +153,18 @@ func CrossoverOf(curves []Curve) (x Crossover, ok bool) {
 		return x, false
 	}
 	separate := true
-	for i, p := range slices.Backward(curves[0].Points) {
+	for i, pt := range slices.Backward(curves[0].Points) {
 		leader := slices.MaxFunc(curves, func(a, b Curve) int { return cmp.Compare(a.Points[i].Rate, b.Points[i].Rate) })
 		if x.Variant != "" && leader.Variant != x.Variant {
 			x.Overtook = leader.Variant
 			break
 		}
-		x.Variant, x.From = leader.Variant, p.Cores
+		x.Variant, x.From = leader.Variant, pt.Cores
 		separate = separate && !slices.ContainsFunc(curves, func(c Curve) bool {
 			return c.Variant != x.Variant && c.Points[i].High >= leader.Points[i].Low
 		})
 		if separate {
-			x.Clear = p.Cores
+			x.Clear = pt.Cores
 		}
 	}
 	best := curves[slices.IndexFunc(curves, func(c Curve) bool { return c.Variant == x.Variant })].Last().Rate
@@ -174,19 +173,13 @@ func CrossoverOf(curves []Curve) (x Crossover, ok bool) {
 			x.Tied = append(x.Tied, c.Variant)
 		}
 	}
-	return x, true
-}
-
-// Crossover is [CrossoverOf] for curves of p. It also counts the variants without any figure as ended,
-// and leaves the hypothetical curves out.
-func (p *Prediction) Crossover(curves []Curve) (Crossover, bool) {
-	x, ok := CrossoverOf(slices.DeleteFunc(slices.Clone(curves), Curve.hypothetical))
 	for _, w := range p.Withheld {
-		if ok && w.Workload == curves[0].Workload && !slices.ContainsFunc(curves, func(c Curve) bool { return c.Variant == w.Variant }) {
+		hasCurve := slices.ContainsFunc(of, func(c Curve) bool { return c.Variant == w.Variant })
+		if w.Workload == of[0].Workload && !hasCurve {
 			x.Ended = append(x.Ended, w.Variant)
 		}
 	}
-	return x, ok
+	return x, true
 }
 
 func (p *Prediction) check() error {

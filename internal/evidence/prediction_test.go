@@ -19,11 +19,12 @@ func TestCrossover(t *testing.T) {
 		"flat is predicted to be fastest at every core count, but its error band overlaps another variant's.": curve("b", 1, 1, 1, 9),
 		"flat and b are predicted to tie for fastest with the most cores.":                                    curve("b", 1, 1, 1, 10),
 	} {
-		if x, ok := CrossoverOf([]Curve{flat, other}); !ok || x.Sentence(func(s string) string { return s }) != want {
+		x, ok := new(Prediction).Crossover([]Curve{flat, other})
+		if !ok || x.Sentence(func(s string) string { return s }) != want {
 			t.Errorf("got %+v, want %s", x, want)
 		}
 	}
-	if _, ok := CrossoverOf([]Curve{flat}); ok {
+	if _, ok := new(Prediction).Crossover([]Curve{flat}); ok {
 		t.Error("one curve has a crossover")
 	}
 }

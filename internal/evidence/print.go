@@ -18,7 +18,7 @@ func (e *Explore) Print(w io.Writer) error {
 		return nil
 	}
 	var programs []string
-	subjects, totals := e.Subjects(), e.Totals("", "")
+	subjects, totals := e.Subjects(), e.Totals("")
 	cells := map[[2]string]string{}
 	for i := range e.Searches {
 		s := &e.Searches[i]

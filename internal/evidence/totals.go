@@ -1,17 +1,14 @@
 package evidence
 
-import (
-	"slices"
-)
+import "xidlab/internal/format"
 
 // SearchTotals holds totals over several searches.
 type SearchTotals struct {
-	States   map[string]int // number of searches in each [Search.State]
-	Programs int            // programs searched on at least one manager
+	States map[string]int // number of searches in each [Search.State]
 
-	Executions, Redundant, Steps int
-	Longest                      int
-	Seconds                      float64
+	Executions, Redundant int
+	Longest               int
+	Seconds               float64
 }
 
 // Searched returns the number of searches with a verdict.
@@ -19,35 +16,25 @@ func (t SearchTotals) Searched() int {
 	return t.States[Complete] + t.States[Bounded] + t.States[Cut] + t.States[Wrong]
 }
 
-// Totals sums the searches of a program on a variant or mutant. An empty name matches all.
-func (e *Explore) Totals(program, subject string) SearchTotals {
+// Totals sums the searches of a variant or mutant. An empty name matches all.
+func (e *Explore) Totals(subject string) SearchTotals {
 	t := SearchTotals{States: map[string]int{}}
-	programs := map[string]bool{}
 	for _, s := range e.Searches {
-		if program != "" && s.Program != program || subject != "" && s.Subject != subject {
+		if subject != "" && s.Subject != subject {
 			continue
 		}
-		if t.States[s.State]++; s.State != Lacks && s.State != NotSearched {
-			programs[s.Program] = true
-		}
+		t.States[s.State]++
 		t.Executions += s.Executions
 		t.Redundant += s.Redundant
-		t.Steps += s.Steps
 		t.Longest = max(t.Longest, s.Longest)
 		t.Seconds += s.Seconds
 	}
-	t.Programs = len(programs)
 	return t
 }
 
 // Subjects returns the variants and mutants that were searched, in order of appearance.
-func (e *Explore) Subjects() (names []string) {
-	for _, s := range e.Searches {
-		if !slices.Contains(names, s.Subject) {
-			names = append(names, s.Subject)
-		}
-	}
-	return names
+func (e *Explore) Subjects() []string {
+	return format.Distinct(e.Searches, func(s Search) string { return s.Subject })
 }
 
 // KillTotals holds the totals of one test layer over several mutants.

@@ -20,10 +20,9 @@ func RightColumns(w io.Writer) *tabwriter.Writer {
 // A Table holds rows of cells, and has a back end for plain text, for Markdown and for HTML. Its first
 // row is the header. The caller writes the cells in the markup of the back end that it will use.
 type Table struct {
-	Align  string // a letter per column: l(eft), r(ight), or - to hide it
-	Stroke string // of rules; "─" if empty
-	Gap    int    // the spaces between columns of plain text; 2 if 0
-	rows   [][]string
+	Align string // a letter per column: l(eft), r(ight), or - to hide it
+	Gap   int    // the spaces between columns of plain text; 2 if 0
+	rows  [][]string
 }
 
 // Row adds a row with at most one cell per column.
@@ -66,7 +65,7 @@ func (t *Table) String() string {
 	return t.write(func(n, i int) string {
 		switch {
 		case t.rows[n] == nil:
-			return strings.Repeat(cmp.Or(t.Stroke, "─"), widths[i]+gap)
+			return strings.Repeat("─", widths[i]+gap)
 		case t.Align[i] == 'r':
 			return fmt.Sprintf("%*s%*s", widths[i], t.rows[n][i], gap, "")
 		}

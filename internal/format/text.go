@@ -74,6 +74,16 @@ func First(words []string, n int) string {
 	return strings.Join(words, ", ")
 }
 
+// Distinct returns the keys of a list, each once, in order of appearance.
+func Distinct[T any, K comparable](list []T, key func(T) K) (keys []K) {
+	for _, x := range list {
+		if k := key(x); !slices.Contains(keys, k) {
+			keys = append(keys, k)
+		}
+	}
+	return keys
+}
+
 // Code writes s as a Markdown code span.
 func Code(s string) string { return "`" + strings.ReplaceAll(s, "`", "'") + "`" }
 

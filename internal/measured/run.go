@@ -1,13 +1,13 @@
 package measured
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
 
 	"xidlab/internal/evidence"
+	"xidlab/internal/format"
 )
 
 // Schema is the version of the JSON files that this package writes, and the only one that it
@@ -65,13 +65,8 @@ func (r *Run) Measured() (rows []*Row) {
 }
 
 // Variants returns the variants of the measured rows in order of appearance.
-func (r *Run) Variants() (names []string) {
-	for _, row := range r.Measured() {
-		if !slices.Contains(names, row.Variant) {
-			names = append(names, row.Variant)
-		}
-	}
-	return names
+func (r *Run) Variants() []string {
+	return format.Distinct(r.Measured(), func(row *Row) string { return row.Variant })
 }
 
 // A Row is one benchmark case: a workload on a variant with fixed parameters.

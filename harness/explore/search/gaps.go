@@ -45,7 +45,7 @@ func gaps(e *evidence.Explore, jobs []searchJob, outcomes []*outcome) (gaps []st
 	}
 	var incomplete, lacking int
 	for _, s := range e.Subjects() {
-		states := e.Totals("", s).States
+		states := e.Totals(s).States
 		if lacking += states[evidence.Lacks]; failed[s] {
 			continue
 		}

@@ -51,7 +51,7 @@ func Mistakes(ctx context.Context, cfg Config) *Report {
 	switch {
 	case errors.Is(err, context.Canceled):
 		r.Err = exit.WithCode(exit.Interrupted, errors.New("interrupted: the results cover only the searches so far"))
-	case err == nil && missed != nil && found.Totals("", "").States[evidence.Complete] < len(missed):
+	case err == nil && missed != nil && found.Totals("").States[evidence.Complete] < len(missed):
 		r.Err = exit.NoVerdict(errors.New("the searches did not end: raise -budget"))
 	case err == nil && missed != nil:
 		r.Err = exit.WithCode(exit.Failed, fmt.Errorf("not found: %s", strings.Join(missed, ", ")))

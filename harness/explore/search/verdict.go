@@ -49,7 +49,7 @@ func (f *findings) conclude(w io.Writer, cfg *Config, ended error) (string, erro
 		}
 	}
 	gaps = append(gaps, cfg.Gaps...)
-	t := f.Totals("", "")
+	t := f.Totals("")
 	passed := fmt.Sprintf("no violation in %s executions; %d of %d searches were complete", format.Compact(t.Executions), t.States[evidence.Complete], t.Searched())
 	if len(f.Searches) == 0 {
 		passed, gaps = "the progress check found no violation", append(gaps, "the results of the calls (leave out -program none)")
@@ -64,7 +64,7 @@ var errNoTime = errors.New("the time was over before most searches had started: 
 // fault returns an error if some managers have failed, or if nothing ran although no job lacks a verdict.
 // A search is one program on one subject, however many jobs it takes.
 func (f *findings) fault() error {
-	t := f.Totals("", "")
+	t := f.Totals("")
 	switch ran := len(f.Searches) - t.States[evidence.Lacks]; {
 	case t.States[evidence.Wrong] > 0:
 		return exit.WithCode(exit.Failed, fmt.Errorf("%d of %d searches found a violation, in %s", t.States[evidence.Wrong], ran, format.List(f.failed, "and")))

@@ -39,7 +39,7 @@ func (d *drawing) corun() []*Chart {
 		if f.Apart > 0 {
 			note += fmt.Sprintf(", in %d the threads may not have overlapped", f.Apart)
 		}
-		pt := single(stats.Summarize(shares).Median, d.doubtful(row), note)
+		pt := single(stats.Summarize(shares).Median, d.run.Unreliable(row), note)
 		for _, s := range shares {
 			pt.lo, pt.hi = min(pt.lo, s), max(pt.hi, s)
 		}

@@ -39,11 +39,11 @@ func (d *drawing) horizon() []*Chart {
 	for _, row := range fewAndMany(rows) {
 		var pt point
 		if y, ok := row.Metric(lagMean); ok {
-			pt = single(y, d.doubtful(row), "mean")
+			pt = single(y, d.run.Unreliable(row), "mean")
 		} else {
 			median = true
 			y, _ := row.Metric(lagMedian)
-			pt = single(y, d.doubtful(row), "median and maximum")
+			pt = single(y, d.run.Unreliable(row), "median and maximum")
 			if most, ok := row.Metric(lagMax); ok {
 				pt.hi = max(most, y)
 			}

@@ -117,7 +117,7 @@ func (d *drawing) collected() []*Chart {
 		for _, o := range named[off.Name()] {
 			y := d.figures(row).NsPerOp.Median / d.figures(o).NsPerOp.Median
 			c.dot(join(format.Plural(row.Threads, "thread"), row.Mode()), row.FullName(), row.Variant, d.looks[row.Variant],
-				single(y, d.doubtful(row) || d.doubtful(o), ""))
+				single(y, d.run.Unreliable(row) || d.run.Unreliable(o), ""))
 		}
 	}
 	note := "Ratio of the medians. Bars start at 1, and have a log scale."

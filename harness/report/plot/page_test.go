@@ -262,9 +262,9 @@ func themes(t *testing.T) map[string]map[string]color.RGBA {
 	t.Helper()
 	out := map[string]map[string]color.RGBA{}
 	for block, rule := range map[string]string{
-		"light":      `(?m)^:root\{color-scheme:light;([^}]*)\}`,
-		"dark":       `prefers-color-scheme:dark\)\{:root:not\(\[data-theme=light\]\)\{color-scheme:dark;([^}]*)\}`,
-		"data-theme": `:root\[data-theme=dark\]\{color-scheme:dark;([^}]*)\}`,
+		"light":  `(?m)^:root\{color-scheme:light;([^}]*)\}`,
+		"dark":   `prefers-color-scheme:dark\)\{:root:not\(:has\(#theme-light:checked\)\)\{color-scheme:dark;([^}]*)\}`,
+		"button": `:root:has\(#theme-dark:checked\)\{color-scheme:dark;([^}]*)\}`,
 	} {
 		m := regexp.MustCompile(rule).FindStringSubmatch(CSS())
 		if m == nil {
@@ -323,8 +323,8 @@ func TestContrast(t *testing.T) {
 			}
 		}
 	}
-	if fmt.Sprint(all["dark"]) != fmt.Sprint(all["data-theme"]) {
-		t.Error("dark by data-theme is another dark")
+	if fmt.Sprint(all["dark"]) != fmt.Sprint(all["button"]) {
+		t.Error("dark by the button is another dark")
 	}
 	for i, l := range looks {
 		if got := all["light"][fmt.Sprintf("look-%d", i)]; got != l.color || l.index != i {

@@ -46,7 +46,7 @@ func (d *drawing) reader() []*Chart {
 		panel, look := join(mix, format.Plural(row.Threads, "worker"), mode), d.looks[row.Variant]
 		rate := d.figures(row).Rate
 		rates.dot(panel, reader, row.Variant, look,
-			point{y: rate.Median / kilo, lo: rate.Lo / kilo, hi: rate.Hi / kilo, hollow: d.doubtful(row)})
+			point{y: rate.Median / kilo, lo: rate.Lo / kilo, hi: rate.Hi / kilo, hollow: d.run.Unreliable(row)})
 		if n, ok := row.Metric(oltp.RetainedVersions); ok {
 			versions.dot(panel, reader, row.Variant, look, single(n/kilo, false, ""))
 		}

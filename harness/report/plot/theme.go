@@ -53,8 +53,8 @@ func (t theme) declarations() string {
 }
 
 // CSS returns the style sheet for a page that uses [Chart.Inline]. It defines the panel layout and the
-// light, dark and print colours. The theme follows the reader's preference, unless the root element
-// sets data-theme to "light" or "dark".
+// light, dark and print colours. The theme follows the reader's preference, unless the page's button
+// #theme-light or #theme-dark is checked. Buttons need no script, unlike an attribute.
 //
 // The page and the charts share the variables --paper, --ink, --faint, --pale and --hairline.
 // --series-NAME is a variant's colour, and is set for the built-in variants; for others, see [series].
@@ -63,8 +63,9 @@ func (t theme) declarations() string {
 func CSS() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ":root{color-scheme:light;%s}\n", light().declarations())
-	fmt.Fprintf(&b, "@media screen and (prefers-color-scheme:dark){:root:not([data-theme=light]){color-scheme:dark;%s}}\n", dark().declarations())
-	fmt.Fprintf(&b, "@media screen{:root[data-theme=dark]{color-scheme:dark;%s}}\n", dark().declarations())
+	fmt.Fprintf(&b, "@media screen and (prefers-color-scheme:dark){"+
+		":root:not(:has(#theme-light:checked)){color-scheme:dark;%s}}\n", dark().declarations())
+	fmt.Fprintf(&b, "@media screen{:root:has(#theme-dark:checked){color-scheme:dark;%s}}\n", dark().declarations())
 	b.WriteString(":root{")
 	for i, name := range familiar {
 		s := seriesOf(name, lookOf(i))
@@ -100,7 +101,7 @@ func seriesOf(name string, l look) series {
 	return series{name, id, fmt.Sprintf("var(--series-%s,var(--look-%d))", id, l.index)}
 }
 
-// series returns the variants of the chart, in order.
+// Series returns the variants of the chart, in order.
 func (c *Chart) Series() (list []series) {
 	for _, l := range firstLines(c.panels) {
 		list = append(list, seriesOf(l.name, l.look))

@@ -97,12 +97,6 @@ func (c *Chart) dotted(rows string) []*Chart {
 	return []*Chart{c}
 }
 
-// doubtful reports whether the figures of the row are drawn hollow.
-func (d *drawing) doubtful(row *measured.Row) bool {
-	f := d.figures(row)
-	return f.Doubtful() || f.NeverTogether()
-}
-
 // caption sets the caption of c: the note, the meaning of hollow markers if there are
 // any, and the machine.
 func (d *drawing) caption(c *Chart, note string) {

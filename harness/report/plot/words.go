@@ -166,15 +166,10 @@ func (c *Chart) Table() (head []string, rows [][]string) {
 	if titles {
 		head = append(head, "")
 	}
-	first := c.xLabel
-	head = append(head, first)
-	var names []string
-	for _, s := range c.Series() {
-		names = append(names, s.Name)
-	}
-	for _, name := range names {
-		lines := firstLines(c.panels)
-		head = append(head, name+lines[slices.IndexFunc(lines, func(l line) bool { return l.name == name })].remark)
+	head = append(head, c.xLabel)
+	lines := firstLines(c.panels)
+	for _, l := range lines {
+		head = append(head, l.name+l.remark)
 	}
 	if c.Kind == "why" {
 		head = append(head, "meaning")
@@ -186,8 +181,8 @@ func (c *Chart) Table() (head []string, rows [][]string) {
 				row = append(row, p.title)
 			}
 			row = append(row, c.xText(x))
-			for _, name := range names {
-				row = append(row, c.cell(p, name, x))
+			for _, l := range lines {
+				row = append(row, c.cell(p, l.name, x))
 			}
 			if c.Kind == "why" {
 				row = append(row, p.notes(x))

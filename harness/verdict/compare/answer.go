@@ -24,10 +24,10 @@ func (f Finding) Write(w io.Writer) error {
 	}
 	if b.WriteString("\n"); f.Store != nil {
 		b.WriteString("THE STORE\n")
-		_ = write(&b, f.Store) // a builder takes everything
+		write(&b, f.Store)
 		b.WriteString("\nTHE OTHER CASES\n")
 	}
-	_ = write(&b, f.comparison)
+	write(&b, f.comparison)
 	_, err := io.WriteString(w, b.String())
 	return err
 }

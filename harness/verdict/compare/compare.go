@@ -146,12 +146,12 @@ func twoVariants(r *measured.Run, a, b string, o Options) (*comparison, error) {
 // o does not permit that.
 func twoRuns(a, b *measured.Run, o Options) (*comparison, error) {
 	c := newComparison(a, b, o)
-	if a.Env.Differences(b.Env) != nil {
+	if differences := a.Env.Differences(b.Env); differences != nil {
 		if !o.Across {
-			return nil, fmt.Errorf("%w: %s", errMachines, difference(a.Env, b.Env))
+			return nil, fmt.Errorf("%w: %s", errMachines, format.First(differences, 5))
 		}
 		c.Relative = true
-		c.Warnings = append(c.Warnings, fmt.Sprintf("Different machines: only ratios to %s are compared, and a difference may come from the machines: %s.", measured.Baseline, difference(a.Env, b.Env)))
+		c.Warnings = append(c.Warnings, fmt.Sprintf("Different machines: only ratios to %s are compared, and a difference may come from the machines: %s.", measured.Baseline, format.First(differences, 5)))
 	}
 	if !c.Relative && a.Procs() != b.Procs() {
 		c.Warnings = append(c.Warnings, fmt.Sprintf("GOMAXPROCS was %d in A and %d in B, which affects the Go GC "+

@@ -3,7 +3,6 @@ package compare
 //ci:skip-package race
 
 import (
-	"bytes"
 	"errors"
 	"math"
 	"math/rand/v2"
@@ -208,8 +207,8 @@ func TestAcross(t *testing.T) {
 	if !strings.Contains(strings.Join(c.Warnings, " "), "Different machines") {
 		t.Errorf("%q", c.Warnings)
 	}
-	var out bytes.Buffer
-	if err := write(&out, c); err != nil || strings.Contains(out.String(), "ns/op") || !strings.Contains(out.String(), "÷rwmutex") {
+	var out strings.Builder
+	if write(&out, c); strings.Contains(out.String(), "ns/op") || !strings.Contains(out.String(), "÷rwmutex") {
 		t.Errorf("absolute times across machines: %v\n%s", err, out.String())
 	}
 }
@@ -300,10 +299,8 @@ func TestWrite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var out bytes.Buffer
-	if err := write(&out, c); err != nil {
-		t.Fatal(err)
-	}
+	var out strings.Builder
+	write(&out, c)
 	for _, want := range []string{
 		"A  old, 2026-01-02 03:04:05Z\n", "\npinned, gc off\n", "\npinned, gc ballast\n", "2.00 0", "  slower\n", "undecided 1\n",
 		"6/10", "\nundecided 1: need at least 7 pairs without external load for a 97.5 % interval, have 6 of 10\n",

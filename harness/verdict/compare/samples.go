@@ -1,13 +1,10 @@
 package compare
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"strings"
 
-	"xidlab/internal/evidence"
-	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 )
@@ -119,9 +116,4 @@ func without(row *measured.Row) string {
 	r := *row
 	r.Variant = ""
 	return strings.Replace(r.Name(), "/variant=", "", 1)
-}
-
-// difference says how two machines differ.
-func difference(a, b evidence.Env) string {
-	return cmp.Or(format.First(a.Differences(b), 5), "none")
 }

@@ -2,7 +2,6 @@ package compare
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,12 +22,12 @@ func (c *comparison) listed() []caseLine {
 
 // write writes the comparison as text: a table for each mode, followed by the reasons for undecided
 // cases, and a legend at the end. If many cases are undecided, it only counts them.
-func write(w io.Writer, c *comparison) error {
+func write(b *strings.Builder, c *comparison) {
 	if c.GoTest {
-		return writeOutputs(w, c)
+		writeOutputs(b, c)
+		return
 	}
-	var b strings.Builder
-	fmt.Fprintf(&b, "A  %s\nB  %s\n", c.A.title(), c.B.title())
+	fmt.Fprintf(b, "A  %s\nB  %s\n", c.A.title(), c.B.title())
 	allocs := slices.ContainsFunc(c.Lines, func(l caseLine) bool { return l.AllocsA != l.AllocsB })
 	align := []byte("lrlrrrrrrrl")
 	if c.A.Variant != "" {
@@ -37,18 +36,12 @@ func write(w io.Writer, c *comparison) error {
 	if !allocs {
 		align[9] = '-'
 	}
-	var modes []string
 	var whys footnotes
-	for _, l := range c.listed() {
-		if !slices.Contains(modes, l.Mode) {
-			modes = append(modes, l.Mode)
-		}
-	}
 	unit := " ns/op"
 	if c.Relative {
 		unit = " ÷" + measured.Baseline
 	}
-	for _, mode := range modes {
+	for _, mode := range format.Distinct(c.listed(), func(l caseLine) string { return l.Mode }) {
 		t := format.Table{Align: string(align)}
 		t.Row("workload", "thr", "variant", "A"+unit, "B"+unit, "B/A", "interval", "n", "lag-1", "allocs/op", "")
 		for _, l := range c.listed() {
@@ -71,9 +64,9 @@ func write(w io.Writer, c *comparison) error {
 				counted(l.AllocsA)+" "+counted(l.AllocsB), whys.verdict(l),
 			)
 		}
-		fmt.Fprintf(&b, "\n%s\n%s", mode, &t)
+		fmt.Fprintf(b, "\n%s\n%s", mode, &t)
 	}
-	writeTotals(&b, c, whys)
+	writeTotals(b, c, whys)
 	what, sample := "a worker's time per op, median over samples", "samples"
 	if c.Relative {
 		what = "time per op relative to " + measured.Baseline + " on the same machine, median over pairs of samples"
@@ -90,14 +83,11 @@ func write(w io.Writer, c *comparison) error {
 	for _, warning := range c.Warnings {
 		b.WriteString(format.Paragraph("", 0, warning))
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
 }
 
 // writeOutputs is write for the outputs of go test.
-func writeOutputs(w io.Writer, c *comparison) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "A  %s\nB  %s\n\n", format.Line(c.A.File), format.Line(c.B.File))
+func writeOutputs(b *strings.Builder, c *comparison) {
+	fmt.Fprintf(b, "A  %s\nB  %s\n\n", format.Line(c.A.File), format.Line(c.B.File))
 	t := format.Table{Align: "lrrrrr--l"}
 	unit, medians := " ns/op", "medians"
 	if slices.ContainsFunc(c.Lines, func(l caseLine) bool { return l.Unit != "" }) {
@@ -128,16 +118,14 @@ func writeOutputs(w io.Writer, c *comparison) error {
 	if len(c.listed())+len(c.OnlyA)+len(c.OnlyB) > 0 {
 		b.WriteString(t.String())
 	}
-	writeTotals(&b, c, whys)
+	writeTotals(b, c, whys)
 	b.WriteString(format.Paragraph("", 0, fmt.Sprintf("A, B: %s. n: the smaller of the two sample counts. The intervals of B/A hold jointly with %s confidence (each alone with %s), if the samples are independent.",
 		medians, stats.Percent(c.Confidence), stats.Percent(c.Each))))
 	for _, warning := range c.Warnings {
 		for line := range strings.Lines(format.Paragraph("", 0, warning)) {
-			fmt.Fprintln(&b, format.Line(line))
+			fmt.Fprintln(b, format.Line(line))
 		}
 	}
-	_, err := io.WriteString(w, b.String())
-	return err
 }
 
 func countChange(a, b float64) string {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"xidlab/internal/format"
 )
 
 // A bound is a performance target: the most that an operation should cost, as a sum of multiples of
@@ -140,14 +142,7 @@ func aimsOf(variant string) (lines []aim) {
 func Variants() []string { return []string{blocks, ordered, recycled} }
 
 // Workloads names the workloads that the cost table needs.
-func Workloads() (names []string) {
-	for _, l := range aims() {
-		if !slices.Contains(names, l.load) {
-			names = append(names, l.load)
-		}
-	}
-	return names
-}
+func Workloads() []string { return format.Distinct(aims(), func(l aim) string { return l.load }) }
 
 // Threads returns the thread counts of the cost table that can be measured on the given number of
 // CPUs. It returns at least one.

@@ -135,7 +135,7 @@ func Limits(v *verdict.Verdict) (limits []string) {
 	if !v.Swept && len(v.Values) > 0 && v.Leader != nil {
 		s := v.Values[0].Columns[verdict.Store]
 		limits = slices.Concat([]string{"The gain depends on work, the CPU time of your transactions, here added to " +
-			and(distinct(s.Cases, workloadOf(v))) + " on " + Threads(s, "worker") + "."}, values(v),
+			and(format.Distinct(s.Cases, workloadOf(v))) + " on " + Threads(s, "worker") + "."}, values(v),
 			[]string{CPULimit(s.CPUs)})
 	}
 	reduced := func(row *measured.Row) bool { return row.Facts.Reduces != "" }
@@ -155,21 +155,19 @@ func CPULimit(cpus int) string { return "This curve holds for " + format.Plural(
 // CheckNotes says what the short checks without a violation show.
 func CheckNotes(checks []measured.Check) (notes []string) {
 	var operations []int
-	var passed []measured.Check
+	var sizes []evidence.Checked
 	var vacuous []string
 	for _, c := range checks {
 		if c.Passed() {
-			operations, passed = append(operations, c.Operations), append(passed, c)
+			operations = append(operations, c.Operations)
+			sizes = append(sizes,
+				evidence.Checked{Workers: c.Workers, Readers: c.Readers, ReaderAge: c.ReaderAge, Ages: c.Ages})
 		} else if c.Violation == "" {
 			vacuous = append(vacuous, c.Variant)
 		}
 	}
 	if n := len(operations); n > 0 {
 		who := cmp.Or(when(n < len(checks), fmt.Sprintf("on %d of %d variants", n, len(checks))), "per variant")
-		var sizes []evidence.Checked
-		for _, c := range passed {
-			sizes = append(sizes, evidence.Checked{Workers: c.Workers, Readers: c.Readers, ReaderAge: c.ReaderAge, Ages: c.Ages})
-		}
 		who += evidence.Reach(sizes)
 		notes = append(notes, fmt.Sprintf("No violation in at least %s operations %s; xbench explore checks more.",
 			format.Compact(slices.Min(operations)), who))

@@ -145,9 +145,9 @@ func addPipeline(v *verdict.Verdict) string {
 func leftOut(v *verdict.Verdict) string {
 	var counted []string
 	for _, s := range v.Choice.Basis {
-		counted = append(counted, distinct(v.Columns[s].Cases, (*measured.Row).FullName)...)
+		counted = append(counted, format.Distinct(v.Columns[s].Cases, (*measured.Row).FullName)...)
 	}
-	left := verdict.Only(distinct(v.Named, (*measured.Row).FullName), func(name string) bool {
+	left := verdict.Only(format.Distinct(v.Named, (*measured.Row).FullName), func(name string) bool {
 		return !slices.Contains(counted, name)
 	})
 	left = present(append(left, when(v.OwnMix && len(v.Run.Store) > 0, "the store's default workloads"))...)

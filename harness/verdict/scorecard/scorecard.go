@@ -107,19 +107,9 @@ func duration(ns float64) string {
 	return format.Significant(x, 2) + " " + unit
 }
 
-// distinct returns the different descriptions of some cases.
-func distinct(cases []*measured.Row, describe func(*measured.Row) string) (list []string) {
-	for _, row := range cases {
-		if s := describe(row); !slices.Contains(list, s) {
-			list = append(list, s)
-		}
-	}
-	return list
-}
-
 // Threads counts those of a scope, as in "2 and 256 workers".
 func Threads(s verdict.Scope, noun string) string {
-	counts := distinct(s.Cases, func(row *measured.Row) string { return strconv.Itoa(row.Threads) })
+	counts := format.Distinct(s.Cases, func(row *measured.Row) string { return strconv.Itoa(row.Threads) })
 	return and(counts) + " " + noun + when(!slices.Equal(counts, []string{"1"}), "s")
 }
 
@@ -148,7 +138,7 @@ func phrasesOf(settings []verdict.Setting) string {
 
 // where names the workloads of a scope. It completes "it has 2× the throughput".
 func where(v *verdict.Verdict, s verdict.Scope) string {
-	switch names := distinct(s.Cases, (*measured.Row).FullName); {
+	switch names := format.Distinct(s.Cases, (*measured.Row).FullName); {
 	case v.OwnMix && slices.Contains(s.Settings, verdict.Store), len(v.Named) > 0 && !v.Run.Scorecard:
 		if len(names) > 2 {
 			return "in the mean of " + format.Plural(len(names), "workload") + " at " + Threads(s, "thread")

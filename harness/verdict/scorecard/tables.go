@@ -115,7 +115,8 @@ func Caption(v *verdict.Verdict) string {
 	text := "Throughput " + where(v, s) + "; " + s.Cases[0].Mode() +
 		when(v.Gain == nil, "; "+format.Plural(s.CPUs, "CPU")) + "." // or else the gain has them
 	if v.OnStage(s) {
-		text = "In-memory " + strings.Join(distinct(s.Cases, workloadOf(v)), ", ") + "; " + Threads(s, "worker") + "."
+		text = "In-memory " + strings.Join(format.Distinct(s.Cases, workloadOf(v)), ", ") + "; " +
+			Threads(s, "worker") + "."
 	}
 	if v.Reader != nil && len(s.Cases) > 1 {
 		text += " Memory on " + v.Reader.FullName() + "."
@@ -215,7 +216,7 @@ func method(v *verdict.Verdict, setting verdict.Setting) string {
 	if len(s.Cases) == 0 {
 		return ""
 	}
-	families, row := distinct(s.Cases, workloadOf(v)), s.Cases[0]
+	families, row := format.Distinct(s.Cases, workloadOf(v)), s.Cases[0]
 	what, conditions := format.First(families, 3), Threads(s, "thread")+", "+row.Mode()
 	if len(families) > 3 && !(v.OwnMix && s.InStore()) {
 		what = fmt.Sprintf("geometric mean of %d workload families", len(families))
