@@ -132,3 +132,20 @@ func (c *contest) predictedGain(b *testing.B, simulate study.Simulator, on evide
 	}
 	return p.Curves[0].Last().Rate / p.Curves[0].Points[0].Rate
 }
+
+// measureWaiting takes a short sample of those figures that unpinned goroutines depend on.
+func measureWaiting(b *testing.B) (spin, signal, switching float64) {
+	const rounds, spins = 20, 100
+	upTo := func(n int) func() bool { return func() bool { n--; return n >= 0 } }
+	var times []float64
+	for range rounds {
+		began := time.Now()
+		for range spins {
+			doSpin()
+		}
+		times = append(times, float64(time.Since(began))/spins)
+	}
+	_, signal = wake(b, upTo(rounds), false)
+	switching, _ = wake(b, upTo(rounds), true)
+	return stats.Summarize(times).Median, signal, switching
+}

@@ -40,23 +40,6 @@ func BenchmarkRuntime(b *testing.B) {
 	})
 }
 
-// measureWaiting takes a short sample of those figures that unpinned goroutines depend on.
-func measureWaiting(b *testing.B) (spin, signal, switching float64) {
-	const rounds, spins = 20, 100
-	upTo := func(n int) func() bool { return func() bool { n--; return n >= 0 } }
-	var times []float64
-	for range rounds {
-		began := time.Now()
-		for range spins {
-			doSpin()
-		}
-		times = append(times, float64(time.Since(began))/spins)
-	}
-	_, signal = wake(b, upTo(rounds), false)
-	switching, _ = wake(b, upTo(rounds), true)
-	return stats.Summarize(times).Median, signal, switching
-}
-
 // wake unlocks a mutex on which another thread sleeps, and then computes or blocks until that runs.
 func wake(b *testing.B, more func() bool, block bool) (delay, signal float64) {
 	if runtime.GOMAXPROCS(0) < 2 {

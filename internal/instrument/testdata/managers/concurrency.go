@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"xidlab/internal/instrument/testdata/promoted"
 	"xidlab/core"
+	"xidlab/internal/instrument/testdata/promoted"
 )
 
 // served starts serve in New, and lets each thread call.

@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/sys/cpu"
 
-	"xidlab/internal/instrument/testdata/lib"
 	"xidlab/core"
+	"xidlab/internal/instrument/testdata/lib"
 	"xidlab/variants/rwmutex"
 )
 

@@ -9,9 +9,9 @@ import (
 	"os"
 	"strings"
 
-	"xidlab/internal/instrument/testdata/managers"
 	"xidlab/core"
 	"xidlab/harness/explore"
+	"xidlab/internal/instrument/testdata/managers"
 )
 
 func main() {

@@ -17,9 +17,9 @@ import (
 	"xidlab/core"
 	"xidlab/harness/internal/oltp"
 	"xidlab/harness/internal/oltp/internal/free"
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/harness/internal/workload"
 	"xidlab/variants"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync"
 
-	_ "xidlab/internal/instrument/testdata/managers" // every kind of syntax has to compile
 	"xidlab/core"
+	_ "xidlab/internal/instrument/testdata/managers" // every kind of syntax has to compile
 	"xidlab/variants/rwmutex"
 )
 
