@@ -45,6 +45,7 @@ type Config struct {
 	// Failed, if set, is called whenever a variant fails a check, because a later check may crash the process. It
 	// gets one line, and the text that Out still lacks.
 	Failed   func(variant, line, unwritten string)
+	Started  func()                          // is called once the config is accepted; or nil
 	Progress func(done float64, what string) // or nil
 
 	steps steps
@@ -94,6 +95,9 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	recording, err := cfg.recording()
 	if err != nil {
 		return nil, err
+	}
+	if cfg.Started != nil {
+		cfg.Started()
 	}
 	var all []*subject
 	for i, v := range cfg.Variants {

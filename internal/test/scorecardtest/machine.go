@@ -1,6 +1,7 @@
 package scorecardtest
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 
@@ -25,6 +26,10 @@ var laws = []struct {
 	{"hekaton", "Hekaton", 0.12, 0.001}, {"mine", "", 0.2, 0.002}, {"sharded/shards=4", "", 0.6, 0.01},
 }
 
+var families = map[string]string{
+	"epoch-recycle": "epoch", "epoch-ordered": "epoch", "epoch-tsc": "epoch", "sharded/shards=4": "sharded",
+}
+
 // Machine returns a run in the shape of a default run on one of the machines in [Counts]. The store and the headline
 // mode of txn have every count. The other cases have the lowest and the highest.
 func Machine(cpus int) *measured.Run {
@@ -32,7 +37,8 @@ func Machine(cpus int) *measured.Run {
 	list := "0-" + strconv.Itoa(cpus-1)
 	r.Env.CPU, r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS = "Synthetic Processor @ 2.90GHz", list, list, cpus
 	for _, law := range laws {
-		r.Designs = append(r.Designs, evidence.Design{Variant: law.variant, Models: law.models})
+		facts := evidence.DesignFacts{Family: cmp.Or(families[law.variant], law.variant)}
+		r.Designs = append(r.Designs, evidence.Design{Variant: law.variant, Models: law.models, Facts: facts})
 		row := func(workload string, threads, samples int, params ...measured.Param) measured.Row {
 			n := float64(min(threads, cpus))
 			rate := n / (1 + law.sigma*(n-1) + law.kappa*n*(n-1))

@@ -174,7 +174,7 @@ func checkVariants(ctx context.Context, inv *base.Invocation, f *checkFlags) err
 	if err != nil {
 		return err
 	}
-	inv.Note(notes...)
+	cfg.Started = func() { inv.Note(notes...) }
 	save, err := base.NewSaver(inv, f.save, evidence.KindCheck)
 	if err != nil {
 		return err

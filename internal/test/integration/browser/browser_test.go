@@ -234,7 +234,7 @@ func TestStructure(t *testing.T) {
 	x.none("inputs", `() => [...document.querySelectorAll("input")].filter(i => !i.labels.length || !i.closest("fieldset").querySelector("legend").textContent.trim()).map(i => i.id)`)
 	x.none("scripts", `() => [...document.querySelectorAll("script[src],script ~ script,[onclick],[onload],iframe,link[rel=stylesheet],img")].map(e => e.outerHTML.slice(0, 80))`)
 	x.none("figures", `() => [...document.querySelectorAll("figure")].filter(f => !f.querySelector("details table tbody tr") || !f.querySelector(".how code")).map(f => f.textContent.slice(0, 60))`)
-	if n := eval[int](x, `document.querySelectorAll("figure").length`); n != 19 {
+	if n := eval[int](x, `document.querySelectorAll("figure").length`); n != 20 {
 		t.Errorf("%d figures", n)
 	}
 }

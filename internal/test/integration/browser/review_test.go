@@ -38,8 +38,10 @@ const outside = `() => { const out = [], shown = s => [...document.querySelector
 func TestFirstScreen(t *testing.T) {
 	x := open(t, 1280, 800)
 	x.show("large", sample.Large())
-	if n := eval[int](x, `document.querySelectorAll("#answer .lead .own .pt, .curve .own .pt").length`); n != 2*14*9+10*10 {
-		t.Errorf("the overview and the curve of a run without a ranking have %d points", n)
+	for plot, want := range map[string]int{"#answer .lead": 10, ".curve": 10 * 10, "#workloads": 2 * 14 * 9} {
+		if n := eval[int](x, `document.querySelectorAll("`+plot+` .own .pt").length`); n != want {
+			t.Errorf("the plot %s of a run without a scorecard has %d points, want %d", plot, n, want)
+		}
 	}
 	for name, run := range map[string]*measured.Run{
 		"two": scorecardtest.Run(scorecardtest.Three()[:2]...), "ten": scorecardtest.Run(scorecardtest.Ten()...),
