@@ -38,7 +38,8 @@ const outside = `() => { const out = [], shown = s => [...document.querySelector
 func TestFirstScreen(t *testing.T) {
 	x := open(t, 1280, 800)
 	x.show("large", sample.Large())
-	for plot, want := range map[string]int{"#answer .lead": 10, ".curve": 10 * 10, "#workloads": 2 * 14 * 9} {
+	const overview = "#figure-1"
+	for plot, want := range map[string]int{"#answer .lead": 10, ".curve": 10 * 10, overview: 2 * 14 * 9} {
 		if n := eval[int](x, `document.querySelectorAll("`+plot+` .own .pt").length`); n != want {
 			t.Errorf("the plot %s of a run without a scorecard has %d points, want %d", plot, n, want)
 		}
