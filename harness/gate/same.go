@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"bytes"
 	"fmt"
 	"go/build"
 	"os"
@@ -9,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 )
 
 // sameFolders returns the folders of the module at root that are the working tree's on both sides. They have the
@@ -55,7 +56,7 @@ func imported(root string, tests bool, packages ...string) ([]string, error) {
 // ownModule returns the root of the module of xbench, of which dir is a folder.
 func ownModule(dir string) (string, error) {
 	for at := dir; ; at = filepath.Dir(at) {
-		if mod, err := os.ReadFile(filepath.Join(at, "go.mod")); err == nil && bytes.HasPrefix(mod, []byte("module xidlab\n")) {
+		if mod, err := os.ReadFile(filepath.Join(at, "go.mod")); err == nil && modfile.ModulePath(mod) == "xidlab" {
 			return at, nil
 		}
 		if at == filepath.Dir(at) {

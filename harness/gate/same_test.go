@@ -35,3 +35,15 @@ func TestSameFolders(t *testing.T) {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }
+
+func TestOwnModuleReadsAnyGoMod(t *testing.T) {
+	for text, own := range map[string]bool{
+		"module xidlab\n": true, "// A fork.\r\nmodule xidlab\r\n": true, "module xidlab/example\n": false,
+	} {
+		root := t.TempDir()
+		testfile.Write(t, filepath.Join(root, "go.mod"), text)
+		if got, _ := ownModule(filepath.Join(root, "harness")); (got == root) != own {
+			t.Errorf("%q: got %q", text, got)
+		}
+	}
+}
