@@ -1,10 +1,10 @@
 package main
 
 import (
-	"strings"
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/internal/test/testtext"
 )
 
 func TestResultsPageNamesEveryCommit(t *testing.T) {
@@ -13,12 +13,7 @@ func TestResultsPageNamesEveryCommit(t *testing.T) {
 		s.files = append(s.files, &file{Origin: result.Origin{Xbench: commit}, step: &plan[i]})
 	}
 	page := string(resultsPage(s, defaultResults))
-	for _, want := range []string{
-		"The measured commit is `aaa`.", plan[1].about + " |",
-		plan[2].about + "; its commit is `bbb+` |", plan[3].about + "; its commit is unknown |",
-	} {
-		if !strings.Contains(page, want) {
-			t.Errorf("no %q in\n%s", want, page)
-		}
-	}
+	testtext.Contains(t, page,
+		"The measured commit is `aaa`.", plan[1].about+" |",
+		plan[2].about+"; its commit is `bbb+` |", plan[3].about+"; its commit is unknown |")
 }

@@ -14,6 +14,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testtext"
 )
 
 const samplePaper = `# On snapshots
@@ -265,15 +266,10 @@ func TestPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	html := string(made)
-	for _, want := range []string{
+	testtext.Contains(t, html,
 		"<title>On snapshots</title>", `<figure class="figure" id="figure-throughput-txn">`, `<figure class="table" id="table-active">`,
 		`<a href="#figure-throughput-txn">Figure`, `<img src="data:image/svg+xml;base64,`, `<p class="caption"><strong>Figure 1.</strong> Throughput`,
-		`<span class="file" title="../docs/contract.md">the contract</span>`, `<a href="https://example.org/x">elsewhere</a>`, `<td style="text-align:right">`,
-	} {
-		if !strings.Contains(html, want) {
-			t.Errorf("the page has no %s", want)
-		}
-	}
+		`<span class="file" title="../docs/contract.md">the contract</span>`, `<a href="https://example.org/x">elsewhere</a>`, `<td style="text-align:right">`)
 	if m := regexp.MustCompile(`<!--|(?:src|href)="(?:[^dh#]|http://)`).FindString(html); m != "" {
 		t.Errorf("the page has %s", m)
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"regexp"
 	"runtime"
 	"strings"
 	"sync/atomic"
@@ -14,6 +13,7 @@ import (
 
 	"xidlab/example/starter"
 	"xidlab/internal/test/enginetest"
+	"xidlab/internal/test/testtext"
 )
 
 var fixture string
@@ -21,15 +21,6 @@ var fixture string
 // The String of this flag does not give its value.
 func init() {
 	flag.Func("fixture", "the test that TestFixture runs", func(name string) error { fixture = name; return nil })
-}
-
-func expect(t *testing.T, text string, patterns ...string) {
-	t.Helper()
-	for _, pattern := range patterns {
-		if !regexp.MustCompile(pattern).MatchString(text) {
-			t.Errorf("no %s in:\n%s", pattern, text)
-		}
-	}
 }
 
 // An ending engine calls end in its thousandth commit.
@@ -125,7 +116,7 @@ func TestOutputOfFixtures(t *testing.T) {
 			temp := t.TempDir()
 			cmd.Env = append(os.Environ(), "TMPDIR="+temp)
 			out, _ := cmd.CombinedOutput()
-			expect(t, string(out), f.want...)
+			testtext.Matches(t, string(out), f.want...)
 			if strings.Contains(string(out), "noise") || strings.Count(string(out), "FAIL: Horizon") > 1 {
 				t.Errorf("the output has the engine's prints, or a failure twice:\n%s", out)
 			}

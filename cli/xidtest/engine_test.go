@@ -11,6 +11,7 @@ import (
 	"xidlab/internal/calllog"
 	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants/hekaton"
 )
 
@@ -148,6 +149,6 @@ func TestUnfitTypesGetARemedy(t *testing.T) {
 		refusal[diary]():        `pointer receivers: return \*xidtest.diary$`,
 		refusal[discarder]():    `pointer receivers: return \*xidtest.discarder$`,
 	} {
-		expect(t, got, want)
+		testtext.Matches(t, got, want)
 	}
 }

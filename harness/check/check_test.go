@@ -18,6 +18,7 @@ import (
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 	"xidlab/variants/epoch"
 	"xidlab/variants/hekaton"
@@ -85,7 +86,7 @@ func TestFailedRecordingDoesNotPass(t *testing.T) {
 		t.Helper()
 		var out strings.Builder
 		err := Histories([]string{file}, Output{Out: &out, Dir: "."})
-		if contains(t, out.String()+exit.Verdict(err, ""), texts...); exit.Code(err) != want {
+		if testtext.Contains(t, out.String()+exit.Verdict(err, ""), texts...); exit.Code(err) != want {
 			t.Errorf("%s: %v, want the exit code %d", file, err, want)
 		}
 	}
@@ -134,13 +135,13 @@ func TestVerdictNamesBypassedSessions(t *testing.T) {
 }
 
 func TestDataRaceIsNoPass(t *testing.T) {
-	contains(t, verdict(nil, nil, 2, nil), "FAIL: the race detector found 2 data races")
+	testtext.Contains(t, verdict(nil, nil, 2, nil), "FAIL: the race detector found 2 data races")
 }
 
 func TestVerdictRepeatsEachWarning(t *testing.T) {
 	s := &subject{variant: variants.Variant{Name: "a"}, recorded: new(stress.Report),
 		suite: &coretest.Report{Warnings: []coretest.Failure{{Text: "one"}, {Text: "two"}}}}
-	contains(t, verdict([]*subject{s}, nil, 0, nil), "PASS: ", ". WARNING for a: one. WARNING for a: two. Not checked: ")
+	testtext.Contains(t, verdict([]*subject{s}, nil, 0, nil), "PASS: ", ". WARNING for a: one. WARNING for a: two. Not checked: ")
 }
 
 func TestVerdictNamesASkippedScaleCheck(t *testing.T) {

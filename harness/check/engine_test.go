@@ -17,6 +17,7 @@ import (
 	"xidlab/internal/calllog"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 )
 
@@ -84,7 +85,7 @@ func TestCheckTellsAFailureInTheEnginesCalls(t *testing.T) {
 		cfg := counted(t, faultyWith(bug, enginetest.Options{}))
 		cfg.KeepSuite = true
 		r, out := cfg.run(t, exit.Failed)
-		contains(t, strings.Join(strings.Fields(out), " "), "saved "+filepath.Join(cfg.Dir, "mine-conformance.txt"),
+		testtext.Contains(t, strings.Join(strings.Fields(out), " "), "saved "+filepath.Join(cfg.Dir, "mine-conformance.txt"),
 			".history, .json and .html")
 		if !regexp.MustCompile(want).MatchString(out) || bug != "panics" && adapterWords.MatchString(strings.ReplaceAll(out, cfg.Dir, "")) {
 			t.Errorf("%s:\n%s", bug, out)
@@ -122,9 +123,9 @@ func TestLagIsSuggestedOnlyIfItPasses(t *testing.T) {
 			t.Errorf("got:\n%s", out)
 		}
 		if v.Source == "" {
-			contains(t, out, "mine: The checks also fail if they allow a lag")
+			testtext.Contains(t, out, "mine: The checks also fail if they allow a lag")
 		} else {
-			contains(t, out, "FAIL: Discardable() returned 2, but a reader at timestamp 1 is open",
+			testtext.Contains(t, out, "FAIL: Discardable() returned 2, but a reader at timestamp 1 is open",
 				"second run", "\nalso ")
 		}
 	}

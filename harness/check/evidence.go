@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"xidlab/harness/check/internal/record"
+	"xidlab/harness/check/internal/recorder"
 	"xidlab/harness/check/internal/stress"
 	"xidlab/internal/evidence"
 )
@@ -15,7 +15,7 @@ import (
 func (c *Config) evidence(recording stress.Config, checked []*subject, took time.Duration) *evidence.Check {
 	e := &evidence.Check{
 		Seed: c.Seed, BudgetSeconds: (c.Budget * time.Duration(len(c.Variants))).Round(time.Microsecond).Seconds(),
-		WallSeconds: took.Seconds(), BytesPerOp: record.BytesPerOp, BytesPerXid: record.BytesPerXid,
+		WallSeconds: took.Seconds(), BytesPerOp: recorder.BytesPerOp, BytesPerXid: recorder.BytesPerXid,
 	}
 	for _, l := range recording.Loads {
 		e.Workloads = append(e.Workloads, l.Name())

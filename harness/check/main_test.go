@@ -11,6 +11,7 @@ import (
 	"xidlab/harness/check/internal/stress"
 	"xidlab/internal/exit"
 	"xidlab/internal/inspect"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 )
 
@@ -46,17 +47,8 @@ func (c Config) run(t *testing.T, code int) (r *Report, text string) {
 func (c Config) says(t *testing.T, code int, want ...string) (text string) {
 	t.Helper()
 	_, text = c.run(t, code)
-	contains(t, strings.Join(strings.Fields(text), " "), want...)
+	testtext.Contains(t, strings.Join(strings.Fields(text), " "), want...)
 	return text
-}
-
-func contains(t *testing.T, text string, want ...string) {
-	t.Helper()
-	for _, part := range want {
-		if !strings.Contains(text, part) {
-			t.Errorf("no %q in:\n%s", part, text)
-		}
-	}
 }
 
 // recordsOnce stands for recordings without a violation.

@@ -7,8 +7,8 @@ import (
 	"sync/atomic"
 
 	"xidlab/core"
-	"xidlab/harness/check/internal/record"
 	"xidlab/harness/check/internal/scale"
+	"xidlab/harness/check/internal/stamp"
 	"xidlab/harness/check/internal/stress"
 	"xidlab/harness/check/script"
 	"xidlab/harness/internal/workload"
@@ -20,25 +20,25 @@ import (
 func Scripts() []*stress.Script { return stress.Scripts() }
 
 // Clocks stamp the calls of a recording. The zero value is one shared counter.
-type Clocks struct{ all []*record.Clock }
+type Clocks struct{ all []*stamp.Clock }
 
 // TimeStampCounters returns the clocks of the CPUs, which must be all on which this process may run. With counter,
 // half of the recordings use the shared counter instead.
-func TimeStampCounters(cpus []int, rate record.Ticks, counter bool) (Clocks, error) {
-	tsc, err := record.NewTSC(cpus, rate)
+func TimeStampCounters(cpus []int, rate stamp.Ticks, counter bool) (Clocks, error) {
+	tsc, err := stamp.NewTSC(cpus, rate)
 	if err != nil {
 		return Clocks{}, err
 	} else if counter {
-		return Clocks{[]*record.Clock{tsc, record.NewCounter()}}, nil
+		return Clocks{[]*stamp.Clock{tsc, stamp.NewCounter()}}, nil
 	}
-	return Clocks{[]*record.Clock{tsc}}, nil
+	return Clocks{[]*stamp.Clock{tsc}}, nil
 }
 
 // recording returns what the recordings of all variants share. The scripts come first.
 func (c *Config) recording() (stress.Config, error) {
 	r := stress.Config{Seed: c.Seed, Clocks: c.Clocks.all}
 	if r.Clocks == nil {
-		r.Clocks = []*record.Clock{record.NewCounter()}
+		r.Clocks = []*stamp.Clock{stamp.NewCounter()}
 	}
 	if c.Loads == nil && c.Trace == "" {
 		for _, load := range Scripts() {

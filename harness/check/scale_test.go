@@ -15,6 +15,7 @@ import (
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/enginetest"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 )
 
@@ -38,7 +39,7 @@ func TestOldWriterIsToldInItsCalls(t *testing.T) {
 	if !regexp.MustCompile(want).MatchString(out) {
 		t.Errorf("got:\n%s", out)
 	}
-	contains(t, r.Evidence.Subjects[0].Violation, sentence)
+	testtext.Contains(t, r.Evidence.Subjects[0].Violation, sentence)
 }
 
 func TestVerdictHasTheLowestOfEachAge(t *testing.T) {
@@ -49,7 +50,7 @@ func TestVerdictHasTheLowestOfEachAge(t *testing.T) {
 		return scale.Result{Workers: 2, Readers: 2, Age: 9, Ages: ages[n%3]}
 	}}
 	r, _ := cfg.run(t, exit.OK)
-	contains(t, r.Verdict,
+	testtext.Contains(t, r.Verdict,
 		"a reader 9 commits old, nor with a writer 5, an abort 20, a pin 30 and an unfinished commit 40 transactions old")
 	if got := r.Evidence.Subjects[0].Ages; got != evidence.Ages(ages[1]) {
 		t.Errorf("the evidence has the ages %+v", got)
@@ -77,7 +78,7 @@ func TestScaleCheckInVerdicts(t *testing.T) {
 	}
 	for _, found.Blocked = range []bool{false, true} {
 		r, text := cfg.run(t, exit.Failed)
-		contains(t, text, "wrong\n    in mine.go", "FAIL: contract violation by rwmutex, sharded")
+		testtext.Contains(t, text, "wrong\n    in mine.go", "FAIL: contract violation by rwmutex, sharded")
 		o, e := r.Outcomes[1], r.Evidence.Subjects[1]
 		if o.Violation != "with some workers: wrong" || o.Blocked != found.Blocked || len(o.Warnings) != 1 ||
 			e.Violation != o.Violation || e.Workers != 256 || e.Readers != 7 || e.ReaderAge != found.Age ||

@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"xidlab/harness/check/internal/linear"
-	"xidlab/harness/check/internal/record"
+	"xidlab/harness/check/internal/recorder"
+	"xidlab/harness/check/internal/stamp"
 	"xidlab/harness/check/internal/stress"
 	"xidlab/internal/format"
 )
 
 // table says how much was recorded and verified, with a legend.
-func table(clocks []*record.Clock, checked []*subject) string {
+func table(clocks []*stamp.Clock, checked []*subject) string {
 	var b strings.Builder
 	w := format.RightColumns(&b)
 	fmt.Fprintf(w, "\trecordings\toperations\tanswers\toverlapped\tsnapshots\thorizons\traced\trefused\ttoo old\toutlasted\tchecked/s\t\n")
@@ -61,7 +62,7 @@ checked/s   operations checked per second of checking time
 			fmt.Fprintf(&b, "note: %s\n", n)
 		}
 	}
-	fmt.Fprintf(&b, "recording takes %d bytes per operation, plus %d per xid in a set and per visibility check: at most %.1f MB\n", record.BytesPerOp, record.BytesPerXid, float64(memory)/1e6)
+	fmt.Fprintf(&b, "recording takes %d bytes per operation, plus %d per xid in a set and per visibility check: at most %.1f MB\n", recorder.BytesPerOp, recorder.BytesPerXid, float64(memory)/1e6)
 	if left > 0 {
 		fmt.Fprintf(&b, "note: %d recordings of the first round did not fit in the time limit: use a longer -duration\n", left)
 	}

@@ -11,6 +11,7 @@ import (
 	"xidlab/internal/follow"
 	"xidlab/internal/horizon"
 	"xidlab/internal/sched"
+	"xidlab/internal/test/testtext"
 )
 
 func mustFind(t *testing.T, name string) Program {
@@ -226,11 +227,7 @@ func TestProgress(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Log(b.String())
-	for _, want := range []string{"blocks", "toy waits for "} {
-		if !strings.Contains(b.String(), want) {
-			t.Errorf("%q is missing", want)
-		}
-	}
+	testtext.Contains(t, b.String(), "blocks", "toy waits for ")
 }
 
 func TestVerdict(t *testing.T) {

@@ -22,6 +22,7 @@ import (
 	"xidlab/internal/pin"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/hosttest"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 	"xidlab/variants/epoch"
 	"xidlab/variants/rwmutex"
@@ -207,7 +208,7 @@ func TestThreadsAndModes(t *testing.T) {
 		if got != c.want || len(p.notes) != min(len(c.note), 1) || len(p.workloads.Variants) != len(cfg.Variants) {
 			t.Errorf("%q: %s with the notes %q, want %s", c.options, got, p.notes, c.want)
 		}
-		contains(t, strings.Join(p.notes, " "), c.note)
+		testtext.Contains(t, strings.Join(p.notes, " "), c.note)
 	}
 	if _, err := configure(configOf(t, unpinnable, "-pinned")); exit.Code(err) != exit.Environment {
 		t.Errorf("a pin that was asked for is refused with %v", err)
@@ -293,7 +294,7 @@ func TestSlowParametersAreAnnouncedOrRefused(t *testing.T) {
 		p, err := configure(configOf(t, m, brief+"-slices 10 -check=false -variant "+c.options,
 			variants.Variant{Name: "pipe/flush=1ms", New: open}, variants.Variant{Name: "pipe/slots=1", New: open}))
 		if exit.Code(err) == exit.Usage {
-			contains(t, err.Error(), c.expected)
+			testtext.Contains(t, err.Error(), c.expected)
 		} else if d := p.expected(new(measured.Run)); !strings.HasPrefix(d.String(), c.expected) ||
 			strings.Contains(fmt.Sprint(p.notes), "far longer") != c.overruns {
 			t.Errorf("%+v: %v, with the notes %q", c, d, p.notes)

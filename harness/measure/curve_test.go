@@ -9,7 +9,6 @@ import (
 
 	"xidlab/harness/measure/internal/sample"
 	"xidlab/internal/host"
-	"xidlab/internal/limits"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 	"xidlab/internal/test/hosttest"
@@ -40,7 +39,7 @@ func TestWhatHasACurve(t *testing.T) {
 		}
 		return names
 	}
-	p := planWithin(t, hosttest.Machine(64, 2), limits.Limits{}, "")
+	p := planWithin(t, hosttest.Machine(64, 2), host.Limits{}, "")
 	main := p.workloads
 	if got := fmt.Sprint(wanted(main, 16)); got != "[txn mixed session-guarded]" || main.Weight("txn", 1) != 1 {
 		t.Errorf("at 16 threads: %s", got)
@@ -59,7 +58,7 @@ func TestWhatHasACurve(t *testing.T) {
 		"-threads 1,8":                 "[] [8 256] 3",
 		"-threads 1,8,32 -duration 1s": "[] [32 256] 3",
 	} {
-		p := planWithin(t, hosttest.Machine(64, 2), limits.Limits{}, args)
+		p := planWithin(t, hosttest.Machine(64, 2), host.Limits{}, args)
 		if strings.Contains(fmt.Sprint(p.notes), "no scaling curve") != strings.Contains(args, "-duration") {
 			t.Errorf("%q: notes %q", args, p.notes)
 		}
@@ -73,7 +72,7 @@ func TestWhatHasACurve(t *testing.T) {
 func TestLateFinalKeepsItsReserve(t *testing.T) {
 	rec := recorderOf(t, measured.Run{})
 	for args, reserves := range map[string]bool{"": true, "-duration 1m": false} {
-		s := &stagedRun{plan: planWithin(t, hosttest.Machine(12, 1), limits.Limits{}, args), rec: rec}
+		s := &stagedRun{plan: planWithin(t, hosttest.Machine(12, 1), host.Limits{}, args), rec: rec}
 		if s.plan.workloads.Strict != reserves {
 			t.Errorf("%q: the workloads keep their budget: %v", args, !reserves)
 		}

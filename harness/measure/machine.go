@@ -8,7 +8,6 @@ import (
 	"xidlab/harness/measure/internal/sample"
 	"xidlab/internal/format"
 	"xidlab/internal/host"
-	"xidlab/internal/limits"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 )
@@ -19,7 +18,7 @@ const memoryPerCap = 4
 // A machine is what a run uses of the host.
 type machine struct {
 	top    pin.Topology
-	limits limits.Limits
+	limits host.Limits
 	cpus   []int // for all threads, best first
 	fast   []int // those of cpus with the fastest type of core
 	procs  int   // GOMAXPROCS

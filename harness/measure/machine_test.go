@@ -5,8 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/limits"
+	"xidlab/internal/host"
 	"xidlab/internal/test/hosttest"
+	"xidlab/internal/test/testtext"
 )
 
 // wantCaveat checks that a plan has no caveat if want is empty, and otherwise one with this text, also as a note.
@@ -15,8 +16,8 @@ func wantCaveat(t *testing.T, p *plan, want string) {
 	if len(p.caveats) != min(len(want), 1) {
 		t.Errorf("caveats %q, want %q", p.caveats, want)
 	}
-	contains(t, strings.Join(p.caveats, " "), want)
-	contains(t, strings.Join(p.notes, " "), want)
+	testtext.Contains(t, strings.Join(p.caveats, " "), want)
+	testtext.Contains(t, strings.Join(p.notes, " "), want)
 }
 
 func TestPlanFitsQuota(t *testing.T) {
@@ -36,14 +37,14 @@ func TestPlanFitsQuota(t *testing.T) {
 		{4, "-threads 2,256", "[2 256]", 4, "uses 4 of 64"},
 		{4, "-threads 256 -pinned", "[256]", 64, "64 threads are throttled"},
 	} {
-		p := planWithin(t, hosttest.Machine(64, 2), limits.Limits{CPUs: c.quota}, "-workload txn "+c.args)
+		p := planWithin(t, hosttest.Machine(64, 2), host.Limits{CPUs: c.quota}, "-workload txn "+c.args)
 		if fmt.Sprint(p.workloads.Threads) != c.threads || p.facts.Procs != c.procs ||
 			len(p.workloads.CPUs) != c.procs || p.endurance.Goroutines != max(32*c.procs, 64) {
 			t.Errorf("%+v: threads %v on %v, %+v, %+v", c, p.workloads.Threads, p.workloads.CPUs, p.facts, p.endurance)
 		}
 		wantCaveat(t, p, c.caveat)
 	}
-	p := planWithin(t, hosttest.Machine(4, 1), limits.Limits{CPUs: 1}, "-costs")
+	p := planWithin(t, hosttest.Machine(4, 1), host.Limits{CPUs: 1}, "-costs")
 	wantCaveat(t, p, "2 threads are throttled")
 }
 
@@ -63,7 +64,7 @@ func TestPlanFitsMemory(t *testing.T) {
 		{2048, 513, 256, false, "-memory-cap 513", "lower -memory-cap to 512"},
 	} {
 		args := "-workload txn -endure 5s " + c.args
-		p := planWithin(t, hosttest.Machine(64, 1), limits.Limits{Memory: c.mib << 20}, args)
+		p := planWithin(t, hosttest.Machine(64, 1), host.Limits{Memory: c.mib << 20}, args)
 		if e := p.endurance; e.Goroutines != c.goroutines || e.Cap != c.cap<<20 || e.CapLowered != c.lowered {
 			t.Errorf("%+v: %+v", c, e)
 		}
@@ -82,8 +83,8 @@ func TestPlanNamesMixedCores(t *testing.T) {
 		"-cpus 3-5":                 "",
 		"-cpus 0-2":                 "",
 	} {
-		wantCaveat(t, planWithin(t, withTopology(top), limits.Limits{}, "-workload txn "+args), want)
+		wantCaveat(t, planWithin(t, withTopology(top), host.Limits{}, "-workload txn "+args), want)
 	}
-	p := planWithin(t, hosttest.Machine(12, 1), limits.Limits{FastCPUs: 8}, "-workload txn")
+	p := planWithin(t, hosttest.Machine(12, 1), host.Limits{FastCPUs: 8}, "-workload txn")
 	wantCaveat(t, p, "over 8 threads mix")
 }

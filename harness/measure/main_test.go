@@ -18,7 +18,6 @@ import (
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/host"
-	"xidlab/internal/limits"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/hosttest"
@@ -108,12 +107,12 @@ func planOf(t *testing.T, options string, more ...variants.Variant) *plan {
 	return mustPlan(t, configOf(t, twoCPUs, options, more...))
 }
 
-func limited(m host.Machine, l limits.Limits) host.Machine {
-	m.Limits = func() limits.Limits { return l }
+func limited(m host.Machine, l host.Limits) host.Machine {
+	m.Limits = func() host.Limits { return l }
 	return m
 }
 
-func planWithin(t *testing.T, m host.Machine, l limits.Limits, options string) *plan {
+func planWithin(t *testing.T, m host.Machine, l host.Limits, options string) *plan {
 	t.Helper()
 	return mustPlan(t, configOf(t, limited(m, l), "-variant rwmutex,epoch "+options))
 }
@@ -132,15 +131,6 @@ func recorderOf(t *testing.T, begun measured.Run) *result.Recorder {
 		t.Fatal(err)
 	}
 	return rec
-}
-
-func contains(t *testing.T, text string, wants ...string) {
-	t.Helper()
-	for _, want := range wants {
-		if !strings.Contains(text, want) {
-			t.Errorf("no %q in:\n%s", want, text)
-		}
-	}
 }
 
 // bare has no optional interface.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"xidlab/internal/exit"
-	"xidlab/internal/limits"
+	"xidlab/internal/host"
 )
 
 func TestTablesFitTheMemoryLimit(t *testing.T) {
@@ -30,7 +30,7 @@ func TestTablesFitTheMemoryLimit(t *testing.T) {
 		{16, "-workload txn", "", ""},
 		{0, "-rows 10000000", "", ""},
 	} {
-		p, err := configure(configOf(t, limited(twoCPUs, limits.Limits{Memory: c.mib << 20}), "-variant epoch "+c.args, bare))
+		p, err := configure(configOf(t, limited(twoCPUs, host.Limits{Memory: c.mib << 20}), "-variant epoch "+c.args, bare))
 		if err != nil {
 			if c.refusal == "" || exit.Code(err) != exit.Environment || !strings.Contains(err.Error(), c.refusal) {
 				t.Errorf("%s: exit code %d and %q, want the refusal %q", c.args, exit.Code(err), err, c.refusal)

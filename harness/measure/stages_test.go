@@ -25,11 +25,11 @@ import (
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/host"
-	"xidlab/internal/limits"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/hosttest"
 	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 const brief = "-threads 1 -slices 1 -duration 1ms -pinned=false "
@@ -91,7 +91,7 @@ func TestEveryStageKeepsTheLimits(t *testing.T) {
 		"":        "check [] 4 512; endure/2.4s/true [] 4 512; measure [] 4 512",
 		"-cpus 9": "check [9] 1 512; endure/6.4s/true [9] 1 512; measure [9] 1 512; undo",
 	} {
-		m, confined := limited(hosttest.Machine(16, 1), limits.Limits{CPUs: 4, Memory: 768 << 20}), []int(nil)
+		m, confined := limited(hosttest.Machine(16, 1), host.Limits{CPUs: 4, Memory: 768 << 20}), []int(nil)
 		seen, procs := map[string]bool{}, runtime.GOMAXPROCS(0)
 		see := func(stage string) {
 			seen[fmt.Sprint(stage, " ", confined, runtime.GOMAXPROCS(0), debug.SetMemoryLimit(-1)>>20)] = true
@@ -121,16 +121,16 @@ func TestEveryStageKeepsTheLimits(t *testing.T) {
 }
 
 func TestLimitsInTheResult(t *testing.T) {
-	m := limited(hosttest.Machine(16, 1), limits.Limits{CPUs: 4, Memory: 768 << 20})
+	m := limited(hosttest.Machine(16, 1), host.Limits{CPUs: 4, Memory: 768 << 20})
 	m.Confine = func([]int) (func(), error) { return nil, errors.ErrUnsupported }
 	s := staged(t, configOf(t, m, "-variant epoch -workload txn -endure 5s -check=false -cpus 0-7"))
 	s.endure = func(_ context.Context, cfg endure.Config) (measured.Endurance, error) {
 		return measured.Endurance{Variant: cfg.Name, Goroutines: 1, Planned: 1, Short: true, Limited: true}, nil
 	}
 	r := s.mustEnd(t, t.Context(), nil)
-	contains(t, fmt.Sprint(s.Display), "-cpus limits only")
-	contains(t, s.rec.JSONPath(), host.ReadEnv(m.Topology(), m.Clock()).Fingerprint())
-	contains(t, verdictOf(r), "uses 4 of 8 CPUs", "beyond 4 CPUs", "leaves epoch undecided")
+	testtext.Contains(t, fmt.Sprint(s.Display), "-cpus limits only")
+	testtext.Contains(t, s.rec.JSONPath(), host.ReadEnv(m.Topology(), m.Clock()).Fingerprint())
+	testtext.Contains(t, verdictOf(r), "uses 4 of 8 CPUs", "beyond 4 CPUs", "leaves epoch undecided")
 	if r.Env.GOMAXPROCS != 16 || r.Procs() != 4 {
 		t.Errorf("GOMAXPROCS is %d for the fingerprint, and %d for the run", r.Env.GOMAXPROCS, r.Procs())
 	}
@@ -162,7 +162,7 @@ func TestResumeKeepsFinishedStages(t *testing.T) {
 		!reflect.DeepEqual(after.Checks, before.Checks) || !reflect.DeepEqual(after.Endurance[:1], before.Endurance) {
 		t.Fatalf("stages %+v", after.Stages)
 	}
-	contains(t, verdictOf(after), "Not recommended: epoch grows by 16 bytes", "Only rwmutex is left")
+	testtext.Contains(t, verdictOf(after), "Not recommended: epoch grows by 16 bytes", "Only rwmutex is left")
 }
 
 func TestResumeInTheFinal(t *testing.T) {
@@ -198,9 +198,9 @@ func TestResumeInTheFinal(t *testing.T) {
 			t.Errorf("%s: want single commits at one rate, got %+v", row.Name(), row.Responses)
 		}
 	}
-	contains(t, scorecard.Matrices(after), "THE FINAL")
+	testtext.Contains(t, scorecard.Matrices(after), "THE FINAL")
 	text := verdictOf(after)
-	contains(t, text, "speed-up over rwmutex", "64 clients, 2000 commits/s")
+	testtext.Contains(t, text, "speed-up over rwmutex", "64 clients, 2000 commits/s")
 	if !regexp.MustCompile(` epoch \??[\d.]+±\d+% `).MatchString(text) || strings.Contains(text, "A ranking needs") {
 		t.Errorf("the verdict has no interval:\n%s", text)
 	}

@@ -20,6 +20,7 @@ import (
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 // buildSimulator chooses the managers in these folders of testdata, and the built-in ones except pipeline.
@@ -242,10 +243,6 @@ func TestSimulator(t *testing.T) {
 			t.Fatalf("%+v", p)
 		}
 		text := p.Failures[0].Error + p.Failures[1].Error + p.Skipped[0].Lacks
-		for _, want := range []string{"deadlock: every thread waits for a lock (faulty.go:", "rollback (faulty.go:", "core.Retainer"} {
-			if !strings.Contains(text, want) {
-				t.Errorf("no %q in %s", want, text)
-			}
-		}
+		testtext.Contains(t, text, "deadlock: every thread waits for a lock (faulty.go:", "rollback (faulty.go:", "core.Retainer")
 	})
 }

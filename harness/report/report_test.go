@@ -15,6 +15,7 @@ import (
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/sample"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 )
 
@@ -266,11 +267,7 @@ func TestMachines(t *testing.T) {
 		t.Errorf("%q is not of %s, when the times were taken", r.Subtitle, when)
 	}
 	page := written(t, WriteMarkdown, r)
-	for _, want := range []string{"Machine `" + a.Env.Fingerprint(), "`b.json` is from another machine, `" + found.Env.Fingerprint()} {
-		if !strings.Contains(page, want) {
-			t.Errorf("the page has no %q", want)
-		}
-	}
+	testtext.Contains(t, page, "Machine `"+a.Env.Fingerprint(), "`b.json` is from another machine, `"+found.Env.Fingerprint())
 	if _, err := New(nil, Options{}); err == nil || !strings.Contains(err.Error(), "xbench run") {
 		t.Error(err)
 	}

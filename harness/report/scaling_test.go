@@ -9,6 +9,7 @@ import (
 
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/test/testtext"
 )
 
 // machine returns a synthetic default run with four variants.
@@ -67,9 +68,5 @@ func TestReportNamesTheCPUsInUse(t *testing.T) {
 	r := machine(1)
 	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS, r.Facts = "0-63", "0-63", 64, measured.RunFacts{Procs: 1}
 	md := written(t, WriteMarkdown, of(t, r))
-	for _, want := range []string{"limited to 1", "GOMAXPROCS 1", "beyond 1 CPU"} {
-		if !strings.Contains(md, want) {
-			t.Errorf("the report lacks %q", want)
-		}
-	}
+	testtext.Contains(t, md, "limited to 1", "GOMAXPROCS 1", "beyond 1 CPU")
 }

@@ -3,8 +3,9 @@ package evidence
 //ci:skip-package race
 
 import (
-	"strings"
 	"testing"
+
+	"xidlab/internal/test/testtext"
 )
 
 // lost is a snapshot that reads at two instants.
@@ -66,9 +67,5 @@ func TestHanging(t *testing.T) {
 	x.Calls = []Call{{Thread: 0, Text: "Commit(x)", Answer: "waits for the lock", Called: true}, {Thread: 0, Text: "Begin"}}
 	x.Moves = []Move{{Thread: 0, Call: 0, Kind: MoveCall}, {Thread: 0, Call: 0, Kind: MoveAccess}}
 	text := x.String()
-	for _, want := range []string{"Commit(x) begins", "… Commit(x) does not return: waits for the lock", "Begin is not called"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("no %q in\n%s", want, text)
-		}
-	}
+	testtext.Contains(t, text, "Commit(x) begins", "… Commit(x) does not return: waits for the lock", "Begin is not called")
 }

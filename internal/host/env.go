@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/internal/cgroup"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
 	"xidlab/internal/pin"
@@ -180,7 +179,7 @@ func (r sysReader) mitigations() string {
 }
 
 func (r sysReader) quota() string {
-	tightest, known := cgroup.Quota(r.root)
+	tightest, known := cgroupQuota(r.root)
 	switch {
 	case tightest > 0:
 		return strconv.FormatFloat(tightest, 'g', 4, 64) + " CPUs"

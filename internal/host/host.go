@@ -10,14 +10,13 @@ import (
 	"time"
 
 	"xidlab/internal/affinity"
-	"xidlab/internal/limits"
 	"xidlab/internal/pin"
 )
 
 // A Machine is what a job needs from the host. Tests substitute a fixed one.
 type Machine struct {
 	Topology func() pin.Topology
-	Limits   func() limits.Limits
+	Limits   func() Limits
 	Confine  func(cpus []int) (undo func(), err error)
 	TryPins  func(cpus []int) error
 	Clock    func() pin.Clock
@@ -29,7 +28,7 @@ type Machine struct {
 
 // Real returns the machine on which this process runs.
 func Real() Machine {
-	return Machine{Topology: pin.ReadTopology, Limits: limits.Read, Confine: limits.Confine, TryPins: tryPins,
+	return Machine{Topology: pin.ReadTopology, Limits: ReadLimits, Confine: confine, TryPins: tryPins,
 		Clock: pin.NewClock, Now: time.Now, Sleep: time.Sleep}
 }
 

@@ -3,11 +3,12 @@ package mutation
 //ci:skip-package race
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"xidlab/internal/test/testfile"
 )
 
 const sample = `package p
@@ -28,9 +29,7 @@ func (c *counter[T]) Add() {
 // mutated returns the sample with the edits, on one line, or the error.
 func mutated(t *testing.T, edits string) (string, error) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "p.go"), []byte(sample), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(dir, "p.go"), sample)
 	p, err := load(dir)
 	if err != nil {
 		t.Fatal(err)

@@ -19,6 +19,7 @@ import (
 	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 // inScratch makes a scratch repository the working directory.
@@ -63,14 +64,9 @@ func TestGate(t *testing.T) {
 	if code != exit.Failed || !strings.Contains(log, "note: the comparison includes 1 uncommitted change in the working tree") || !strings.Contains(log, "FAIL: against HEAD (") {
 		t.Errorf("exit code %d, log %s", code, log)
 	}
-	for _, want := range []string{
+	testtext.Matches(t, out,
 		`^FAIL: Sum/size=1000 is .* slower .*scratch\.`, `Sum/size=1000 +FAIL`, `1 about as fast`, `seed \d+`,
-		`::error title=FAIL%3A Sum/size=1000,file=work(_test)?\.go,line=\d+::`, `What grew in Sum/size=1000`,
-	} {
-		if !regexp.MustCompile(want).MatchString(out) {
-			t.Errorf("no %s in\n%s", want, out)
-		}
-	}
+		`::error title=FAIL%3A Sum/size=1000,file=work(_test)?\.go,line=\d+::`, `What grew in Sum/size=1000`)
 	var suite struct {
 		Failures int `xml:"failures,attr"`
 	}

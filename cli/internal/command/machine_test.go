@@ -14,7 +14,7 @@ import (
 	"xidlab/harness/check/survey"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
-	"xidlab/internal/limits"
+	"xidlab/internal/host"
 	"xidlab/internal/test/hosttest"
 )
 
@@ -25,7 +25,7 @@ func limitedServer(seen map[string]bool) *invocation {
 		seen[fmt.Sprint(stage, " ", confined, runtime.GOMAXPROCS(0), debug.SetMemoryLimit(-1)>>20)] = true
 	}
 	inv.Machine = hosttest.Machine(16, 1)
-	inv.Limits = func() limits.Limits { return limits.Limits{CPUs: 4, Memory: 768 << 20} }
+	inv.Limits = func() host.Limits { return host.Limits{CPUs: 4, Memory: 768 << 20} }
 	inv.Confine = func(cpus []int) (func(), error) { confined = cpus; return func() { seen["undo"] = true }, nil }
 	inv.Check = func(ctx context.Context, cfg check.Config) (*check.Report, error) {
 		see(fmt.Sprint("check/", cfg.Workers[0]))

@@ -17,6 +17,7 @@ import (
 	"xidlab/internal/exit"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 // asProgram, in the environment, makes this test binary an xbench that stops midway,
@@ -45,7 +46,7 @@ func testInvocation(out, log io.Writer, args ...string) *invocation {
 
 func (inv *invocation) execute(ctx context.Context) int { return Execute(ctx, inv.Invocation) }
 
-var contains = commandtest.Contains
+var contains = testtext.Contains
 
 // capture executes args and returns the exit code and the output.
 func (inv *invocation) capture(ctx context.Context, args ...string) (code int, stdout, stderr string) {

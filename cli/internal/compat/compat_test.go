@@ -18,6 +18,7 @@ import (
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testtext"
 )
 
 func unpack(t *testing.T, release string) { testfile.Unpack(t, "testdata/"+release+".zip") }
@@ -176,7 +177,7 @@ func TestFailedRecording(t *testing.T) {
 	if code := command.Execute(t.Context(), inv); code != exit.Failed {
 		t.Errorf("exit code %d, want %d\n%s", code, exit.Failed, &out)
 	}
-	commandtest.Contains(t, out.String(), "Horizon is 1")
+	testtext.Contains(t, out.String(), "Horizon is 1")
 }
 
 func TestPredictor(t *testing.T) { eachRelease(t, opensPredictorFiles, "c417ce7", "90c6cc2") }
@@ -197,9 +198,7 @@ func opensPredictorFiles(t *testing.T) {
 func TestStoredPredictionIsHypothetical(t *testing.T) {
 	unpack(t, "90c6cc2")
 	caveats := strings.Join(load(t, "evidence-prediction.json", result.LoadEvidence).PredictionCaveats(), "\n")
-	if !strings.Contains(caveats, "epoch-tsc is hypothetical") {
-		t.Errorf("the caveats are\n%s", caveats)
-	}
+	testtext.Contains(t, caveats, "epoch-tsc is hypothetical")
 }
 
 func TestOutsideVariant(t *testing.T) {

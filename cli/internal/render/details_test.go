@@ -11,6 +11,7 @@ import (
 
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
+	"xidlab/internal/test/testtext"
 )
 
 func slicesOf(ns float64, threads, n int) (list []measured.Slice) {
@@ -55,11 +56,7 @@ func TestWriteScaling(t *testing.T) {
 	if err := Scaling(&out, r); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"Scaling, pinned, gc off:", "×2.00 with 2\n", "No fit: too few thread counts for a curve: need at least 5, have 2.\n"} {
-		if !strings.Contains(out.String(), want) {
-			t.Errorf("no %q in:\n%s", want, out.String())
-		}
-	}
+	testtext.Contains(t, out.String(), "Scaling, pinned, gc off:", "×2.00 with 2\n", "No fit: too few thread counts for a curve: need at least 5, have 2.\n")
 	if strings.Contains(out.String(), "doubt") || strings.Contains(out.String(), "unpinned") {
 		t.Errorf("marks what is not in doubt, or mixes modes:\n%s", out.String())
 	}

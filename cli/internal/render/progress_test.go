@@ -6,6 +6,8 @@ import (
 	"testing"
 	"time"
 	"unicode/utf8"
+
+	"xidlab/internal/test/testtext"
 )
 
 func TestProgressFitsTheTerminal(t *testing.T) {
@@ -18,7 +20,5 @@ func TestProgressFitsTheTerminal(t *testing.T) {
 			t.Errorf("%d columns: %q", n, line)
 		}
 	}
-	if !strings.Contains(out.String(), "50%") {
-		t.Errorf("no progress in %q", out.String())
-	}
+	testtext.Contains(t, out.String(), "50%")
 }

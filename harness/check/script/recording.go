@@ -29,13 +29,9 @@ type Recording struct {
 
 // Record returns a recording on m. It preallocates room for ops operations of each thread.
 func Record(m core.Manager, threads, ops int, seed uint64) *Recording {
-	r, calls := &Recording{seed: seed}, make([]*recorder.Worker, threads)
-	r.recorder = recorder.New(m, &r.clock)
-	for i := range calls {
-		calls[i] = new(recorder.Worker)
-		r.recorder.Add(calls[i], ops, 8*ops)
-	}
-	r.Workers = newWorkers(calls, seed)
+	r := &Recording{seed: seed}
+	r.recorder = recorder.New(m, &r.clock, threads, recorder.Limits{Ops: ops, Xids: 8 * ops})
+	r.Workers = newWorkers(r.recorder.Workers(), seed)
 	return r
 }
 

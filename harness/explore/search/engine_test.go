@@ -16,6 +16,7 @@ import (
 	"xidlab/internal/sched"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testtext"
 	"xidlab/sim/sync"
 	"xidlab/variants"
 )
@@ -113,15 +114,6 @@ func printed(t *testing.T, open opener, p explore.Program, o outcome) (text, pag
 	return text, page, file
 }
 
-func wantAll(t *testing.T, text string, patterns ...string) {
-	t.Helper()
-	for _, pattern := range patterns {
-		if !regexp.MustCompile(pattern).MatchString(text) {
-			t.Errorf("no %s in:\n%s", pattern, text)
-		}
-	}
-}
-
 func TestFailuresAreToldInTheEnginesCalls(t *testing.T) {
 	for bug, want := range map[enginetest.Bug]string{
 		enginetest.LateRegistration: `Discardable\(\) returned \d, but a reader then got timestamp \d`,
@@ -143,8 +135,8 @@ func TestFailuresAreToldInTheEnginesCalls(t *testing.T) {
 				}
 			}
 			text, page, _ := printed(t, open, p, o)
-			wantAll(t, text, "^FAIL: "+want, `\nswitch +\w pauses in`, `\(!\)`, "found by  "+p.Name+" on mine, depth-first")
-			wantAll(t, page, `enginetest.go:\d+`)
+			testtext.Matches(t, text, "^FAIL: "+want, `\nswitch +\w pauses in`, `\(!\)`, "found by  "+p.Name+" on mine, depth-first")
+			testtext.Matches(t, page, `enginetest.go:\d+`)
 			if strings.Contains(text, "does not return") || strings.Contains(text, "panic") || strings.Contains(text, "safe") {
 				t.Errorf("it tells of what has not happened:\n%s", text)
 			}
@@ -175,7 +167,7 @@ func TestExamplesOfAQueue(t *testing.T) {
 			}
 			open := queueWith(c.bug)
 			text, _, file := printed(t, open, p, search(t.Context(), open, p, sched.Config{}))
-			wantAll(t, text, c.want...)
+			testtext.Matches(t, text, c.want...)
 			stops := c.bug == "signal" || c.bug == "panic"
 			if regexp.MustCompile(`does not return|panic[:"]`).MatchString(text) != stops {
 				t.Errorf("it must tell of a hang or a panic only if there was one:\n%s", text)
@@ -231,5 +223,5 @@ func TestThreadDoesNotPauseForItself(t *testing.T) {
 		Events: []sched.Event{step(0, 0, 1), step(0, -1, 1), step(0, 0, 2), step(0, -1, 2), step(1, -1, 9), step(0, 0, 3)}}
 	var b strings.Builder
 	_ = r.WriteText(&b)
-	wantAll(t, b.String(), "\n\nswitch    A pauses in Commit between m.go:2 and m.go:3, for B\n$")
+	testtext.Matches(t, b.String(), "\n\nswitch    A pauses in Commit between m.go:2 and m.go:3, for B\n$")
 }

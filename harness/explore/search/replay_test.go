@@ -3,7 +3,6 @@
 package search
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -75,9 +74,7 @@ func TestReplaysOfLaterReleases(t *testing.T) {
 func TestReplayOnOtherCode(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "v.json")
 	text := `{"Variant": "rwmutex", "Program": {"Text": "x=Begin; Commit(x) || Snapshot"}, "Schedule": "5A15B3A"}`
-	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, text)
 	r, err := replayFile(t, file, "xbench", variants.All)
 	if err != nil || r.Failure != "" || !strings.Contains(r.Found, "complete search") {
 		t.Errorf("%+v, %v", r, err)

@@ -13,6 +13,7 @@ import (
 	"xidlab/internal/sched"
 	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 )
 
@@ -104,7 +105,7 @@ func TestSessionThatReopensItsSnapshotFails(t *testing.T) {
 	}
 	p, _ := FindProgram("session-reopen-in-sessions")
 	text, page := shown(t, open, p)
-	wantAll(t, text, "invisible to a live guard", `Includes\(g\d, x\d\) shows the failure  \(!\)`)
+	testtext.Matches(t, text, "invisible to a live guard", `Includes\(g\d, x\d\) shows the failure  \(!\)`)
 	if invented := regexp.MustCompile(`does not return|panic|onerow|session\.go`); invented.MatchString(text + page) {
 		t.Errorf("got:\n%s", text)
 	}
@@ -149,7 +150,7 @@ func TestFailuresAreToldInTheCallsOfXids(t *testing.T) {
 		t.Run(string(c.Bug), func(t *testing.T) {
 			p, _ := FindProgram(c.program)
 			text, page := shown(t, c.New, p)
-			wantAll(t, text, "^FAIL: "+c.want, `xids\.go:\d+`)
+			testtext.Matches(t, text, "^FAIL: "+c.want, `xids\.go:\d+`)
 			invented := regexp.MustCompile(`does not return|panic|onerow|session\.go|Retain|Includes|OldestRequired`)
 			if word := invented.FindString(text + page); word != "" {
 				t.Errorf("%q in:\n%s", word, text)

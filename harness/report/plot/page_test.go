@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"xidlab/internal/test/testtext"
 )
 
 // An element of a fragment.
@@ -171,9 +173,7 @@ func TestTooltip(t *testing.T) {
 	}
 	pt := at(t, c, 0, "sharded", 2.0)
 	want := fmt.Sprintf("sharded, 2 threads: %s (%s to %s); unreliable<", plain(pt.y), plain(pt.lo), plain(pt.hi))
-	if !strings.Contains(svg, want) {
-		t.Errorf("no %q in %s", want, svg)
-	}
+	testtext.Contains(t, svg, want)
 }
 
 // TestHide: all that is drawn of a variant is drawn in its variables, so that with
@@ -232,11 +232,7 @@ func TestHide(t *testing.T) {
 		}
 	}
 	rules := Hide(".off", "a/b")
-	for _, want := range []string{"--series-a_2f_b:transparent", "--label-a_2f_b:transparent", "--hollow-a_2f_b:transparent", ".off .pt-a_2f_b{display:none}"} {
-		if !strings.Contains(rules, want) {
-			t.Errorf("no %q in %q", want, rules)
-		}
-	}
+	testtext.Contains(t, rules, "--series-a_2f_b:transparent", "--label-a_2f_b:transparent", "--hollow-a_2f_b:transparent", ".off .pt-a_2f_b{display:none}")
 }
 
 // TestIdentifier: of any names, parts of CSS identifiers, different for different names.

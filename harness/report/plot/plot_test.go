@@ -14,6 +14,7 @@ import (
 
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
+	"xidlab/internal/test/testtext"
 )
 
 // outline describes the structure of charts in a few lines.
@@ -99,11 +100,7 @@ func TestCaption(t *testing.T) {
 	r := sampleRun(1, 2)
 	r.Partial = true
 	caption := strings.Join(Charts(r)[0].caption, " ")
-	for _, want := range []string{r.Env.CPU, "2 CPUs", r.Env.Go, "2026-01-02", r.Env.Fingerprint(), "partial run", "Median of 7 samples", "Hollow"} {
-		if !strings.Contains(caption, want) {
-			t.Errorf("no %q in the caption %q", want, caption)
-		}
-	}
+	testtext.Contains(t, caption, r.Env.CPU, "2 CPUs", r.Env.Go, "2026-01-02", r.Env.Fingerprint(), "partial run", "Median of 7 samples", "Hollow")
 	for threads, hollow := range map[int]bool{2: false, 4: true} { // by the sampled slice, not by the others
 		if c := Charts(sampleRun(threads))[1]; strings.Contains(c.caption[0], "sampled under external load") != hollow {
 			t.Errorf("%d threads: caption %q of %s", threads, c.caption[0], c.Name)
@@ -469,11 +466,7 @@ func TestResponse(t *testing.T) {
 	if !slices.Equal(titles, []string{"closed loop", "200000/s", "2 million/s"}) || !strings.Contains(c.subtitle, "2 threads, pinned, gc off") {
 		t.Errorf("panels %q of %q", titles, c.subtitle)
 	}
-	for _, want := range []string{"Hollow", "beyond saturation"} {
-		if !strings.Contains(c.caption[0], want) {
-			t.Errorf("no %q in %q", want, c.caption[0])
-		}
-	}
+	testtext.Contains(t, c.caption[0], "Hollow", "beyond saturation")
 }
 
 func TestExtensionsInUpperCase(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"xidlab/harness/trace/internal/tally"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 // totals returns commits/rollbacks/xids.
@@ -49,11 +50,7 @@ func (want expectation) check(t *testing.T, tr *trace.Trace, report *Report, err
 	if got := totals(tr); got != want.totals || !slices.Equal(warned(report), want.warnings) {
 		t.Errorf("%s, want %s and the warnings %q:\n%s", got, want.totals, want.warnings, &text)
 	}
-	for _, line := range want.lines {
-		if !strings.Contains(text.String(), line) {
-			t.Errorf("no %q in\n%s", line, &text)
-		}
-	}
+	testtext.Contains(t, text.String(), want.lines...)
 }
 
 // TestRecordedCases has the server's counts, without lone SET, PREPARE and COMMIT or

@@ -14,6 +14,7 @@ import (
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
+	"xidlab/internal/test/testtext"
 )
 
 // row makes a row whose slices have those nanoseconds per op.
@@ -137,11 +138,7 @@ func TestRuns(t *testing.T) {
 		t.Errorf("paired %v, only in A %q", c.Paired, c.OnlyA)
 	}
 	text := strings.Join(c.Warnings, "\n")
-	for _, want := range []string{"Not paired", "×1.00 to ×2.00", "Partial: the run of 2026-01-02", "Only in A, so not compared: Gone/variant=v"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("no warning with %q in:\n%s", want, text)
-		}
-	}
+	testtext.Contains(t, text, "Not paired", "×1.00 to ×2.00", "Partial: the run of 2026-01-02", "Only in A, so not compared: Gone/variant=v")
 }
 
 // TestNeverTogether: two threads that may have taken turns say nothing about two at
@@ -301,15 +298,10 @@ func TestWrite(t *testing.T) {
 	}
 	var out strings.Builder
 	write(&out, c)
-	for _, want := range []string{
+	testtext.Contains(t, out.String(),
 		"A  old, 2026-01-02 03:04:05Z\n", "\npinned, gc off\n", "\npinned, gc ballast\n", "2.00 0", "  slower\n", "undecided 1\n",
 		"6/10", "\nundecided 1: need at least 7 pairs without external load for a 97.5 % interval, have 6 of 10\n",
-		"B against A: 1 slower, 0 faster, 0 the same within 5 %, 1 undecided.\n",
-	} {
-		if !strings.Contains(out.String(), want) {
-			t.Errorf("no %q in:\n%s", want, out.String())
-		}
-	}
+		"B against A: 1 slower, 0 faster, 0 the same within 5 %, 1 undecided.\n")
 	for line := range strings.Lines(out.String()) {
 		if n := len([]rune(line)); n > 101 {
 			t.Errorf("%d columns: %s", n, line)

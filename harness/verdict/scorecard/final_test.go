@@ -13,6 +13,7 @@ import (
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 	"xidlab/internal/test/scorecardtest"
+	"xidlab/internal/test/testtext"
 )
 
 type speeds map[string]float64
@@ -182,11 +183,7 @@ func TestBusyStoreAndClients(t *testing.T) {
 		row.Responses = []measured.Response{{Rate: 1e5, Latency: p99, Unserved: int64(unserved)}}
 		r.Clients = append(r.Clients, row)
 	}
-	for _, want := range []string{" 1.94±0% 42 µs 5 MiB 5.0M steady", " 2.00±0% over ", "64 clients, 100k", "lower -rate"} {
-		if !strings.Contains(flatText(r), want) {
-			t.Errorf("no %q in %s", want, flatText(r))
-		}
-	}
+	testtext.Contains(t, flatText(r), " 1.94±0% 42 µs 5 MiB 5.0M steady", " 2.00±0% over ", "64 clients, 100k", "lower -rate")
 	r.Busy = true
 	if text := flatText(r); !strings.Contains(text, "?1.94") || strings.Count(text, "unreliable") != 1 {
 		t.Errorf("on a busy machine: %s", text)

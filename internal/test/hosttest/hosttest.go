@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"xidlab/internal/host"
-	"xidlab/internal/limits"
 	"xidlab/internal/pin"
 )
 
@@ -29,7 +28,7 @@ func Machine(cpus, siblings int) host.Machine {
 	}
 	return host.Machine{
 		Topology: func() pin.Topology { return top },
-		Limits:   func() limits.Limits { return limits.Limits{} },
+		Limits:   func() host.Limits { return host.Limits{} },
 		Confine:  func([]int) (func(), error) { return func() {}, nil },
 		TryPins:  func([]int) error { return nil },
 		Clock:    func() pin.Clock { return new(stepClock) },

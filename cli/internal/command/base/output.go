@@ -1,13 +1,11 @@
 package base
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"io"
 
 	"xidlab/cli/internal/render"
-	"xidlab/internal/atomicfile"
 )
 
 // An Output remembers its first write error, which command.Execute reports at the end.
@@ -44,13 +42,4 @@ func (inv *Invocation) JsonEncoder() *json.Encoder {
 	e := json.NewEncoder(inv.Out)
 	e.SetIndent("", " ")
 	return e
-}
-
-// WriteFile atomically replaces a file with what write produces.
-func WriteFile(name string, write func(io.Writer) error) error {
-	var b bytes.Buffer
-	if err := write(&b); err != nil {
-		return err
-	}
-	return atomicfile.Write(name, b.Bytes())
 }

@@ -11,7 +11,6 @@ import (
 	"xidlab/harness/predict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/host"
-	"xidlab/internal/limits"
 	"xidlab/internal/pin"
 	"xidlab/variants"
 )
@@ -39,7 +38,7 @@ func RealSystem() System {
 
 // checkHardwareClock runs the check within the CPU quota, but with the two threads that it needs.
 func checkHardwareClock() error {
-	procs := max(limits.Read().Threads(len(pin.ReadTopology().Order())), 2)
+	procs := max(host.ReadLimits().Threads(len(pin.ReadTopology().Order())), 2)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(procs))
 	return variants.CheckHardwareClock()
 }

@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"strings"
-	"testing"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/variants"
@@ -19,13 +17,4 @@ func (FullDisk) Write([]byte) (int, error) { return 0, errors.New("disk full") }
 
 func Invocation(out, log io.Writer, args ...string) *base.Invocation {
 	return &base.Invocation{System: System(func(context.Context) {}), Variants: variants.All, Args: args, Out: out, Log: log}
-}
-
-func Contains(t *testing.T, text string, wants ...string) {
-	t.Helper()
-	for _, want := range wants {
-		if !strings.Contains(text, want) {
-			t.Errorf("no %q in:\n%s", want, text)
-		}
-	}
 }

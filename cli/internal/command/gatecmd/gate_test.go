@@ -16,9 +16,10 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/internal/exit"
-	"xidlab/internal/limits"
+	"xidlab/internal/host"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 func parse(t *testing.T, inv *base.Invocation, args string) *gateFlags {
@@ -50,7 +51,7 @@ func TestSetupDefersTheVerification(t *testing.T) {
 		t.Errorf("%v: the designs are %+v, want %+v", err, got.Designs, want.Designs)
 	}
 	got = parse(t, commandtest.Invocation(nil, nil), "-with xidlab/internal/format -setup true")
-	commandtest.Contains(t, fmt.Sprint(got.Verify(t.Context())), "has no New")
+	testtext.Contains(t, fmt.Sprint(got.Verify(t.Context())), "has no New")
 }
 
 // Where pinning is not permitted, a note says so. That is an error if it was asked for.
@@ -80,7 +81,7 @@ func TestHybridProcessorAndQuota(t *testing.T) {
 		{"-cpu 1,3", "over 2 CPUs mix fast and slow cores", 0, []int{2, 3, 0, 1}},
 		{"-pinned=false", "unpinned benchmarks may mix", 0, nil},
 	} {
-		inv.Limits = func() limits.Limits { return limits.Limits{CPUs: c.quota} }
+		inv.Limits = func() host.Limits { return host.Limits{CPUs: c.quota} }
 		f := parse(t, inv, c.args)
 		cpus, notes, err := f.Pin(slices.Max(append(f.Threads, 2)))
 		if err != nil {
@@ -89,6 +90,6 @@ func TestHybridProcessorAndQuota(t *testing.T) {
 		if !slices.Equal(cpus, c.cpus) || len(notes) != min(len(c.note), 1) {
 			t.Errorf("%+v: CPUs %v, notes %q", c, cpus, notes)
 		}
-		commandtest.Contains(t, strings.Join(notes, " "), c.note)
+		testtext.Contains(t, strings.Join(notes, " "), c.note)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"xidlab/cli/internal/render"
 	"xidlab/harness/predict"
 	"xidlab/harness/predict/profile"
+	"xidlab/internal/atomicfile"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 )
@@ -39,7 +40,7 @@ func validate(ctx context.Context, inv *base.Invocation, f *predictFlags, path s
 	file.Validation, file.Designs = v, base.DesignsOf(inv.Variants)
 	err = presentPrediction(inv, f, file, func(w io.Writer) { render.Validation(w, v) })
 	if f.fit != "" {
-		if failed := base.WriteFile(f.fit, func(w io.Writer) error { return writeProfile(w, v.Run.Machine) }); failed != nil {
+		if failed := atomicfile.Replace(f.fit, func(w io.Writer) error { return writeProfile(w, v.Run.Machine) }); failed != nil {
 			err = exit.Join(err, exit.EnvironmentError(fmt.Errorf("%w; choose another -fit", failed)))
 		} else {
 			fmt.Fprintln(inv.Log, "profile ", f.fit)

@@ -13,6 +13,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/report"
+	"xidlab/internal/atomicfile"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
@@ -81,7 +82,7 @@ EXIT CODES
 		if err != nil {
 			return exit.UsageError(err)
 		}
-		if err := base.WriteFile(*out, func(w io.Writer) error { return write(w, r) }); err != nil {
+		if err := atomicfile.Replace(*out, func(w io.Writer) error { return write(w, r) }); err != nil {
 			return exit.EnvironmentError(err)
 		}
 		var said []string

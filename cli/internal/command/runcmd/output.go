@@ -14,6 +14,7 @@ import (
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/costs"
 	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
@@ -71,7 +72,7 @@ func present(inv *base.Invocation, out output, rec *result.Recorder, draw bool) 
 func writeDrawings(page *report.Report, r *measured.Run, stem string) (paths string, err error) {
 	charts := plot.Charts(r)
 	plots, plotErr := plot.Write(charts, stem)
-	err = base.WriteFile(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) })
+	err = atomicfile.Replace(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) })
 	if err == nil {
 		paths = "report   " + stem + ".html\n"
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"xidlab/harness/check/internal/history"
+	"xidlab/internal/test/testtext"
 )
 
 // TestCases: each file of testdata/cases is a history, and ends with the verdict:
@@ -96,11 +97,7 @@ func TestReports(t *testing.T) {
 		t.Fatal(err)
 	}
 	page := b.String()
-	for _, want := range []string{"a &lt;manager&gt; &amp; more", "worker 0", "worker 1", "hides {1}", "never", "class=\"box proof"} {
-		if !strings.Contains(page, want) {
-			t.Errorf("the page lacks %q", want)
-		}
-	}
+	testtext.Contains(t, page, "a &lt;manager&gt; &amp; more", "worker 0", "worker 1", "hides {1}", "never", "class=\"box proof")
 	for _, bad := range []string{"<script", "http:", "https:", "ZgotmplZ", "<no value>"} {
 		if strings.Contains(page, bad) {
 			t.Errorf("the page contains %q", bad)

@@ -23,10 +23,11 @@ type entry struct {
 	result    history.Result
 }
 
-// What a log takes.
+// What a log takes for an operation, and for each xid in a set or group and each snapshot lookup. Each live snapshot or
+// guard also takes about 200 bytes of heap.
 const (
-	EntryBytes = int(unsafe.Sizeof(entry{}))
-	ArenaBytes = int(unsafe.Sizeof(uint64(0)))
+	BytesPerOp  = int(unsafe.Sizeof(entry{}))
+	BytesPerXid = int(unsafe.Sizeof(uint64(0)))
 )
 
 // refused notes an error: what kind it is, and the xid and the state that it

@@ -39,14 +39,12 @@ func TestOwners(t *testing.T) {
 		"not finished, as it was refused":  {nil, []entry{refused(50, 110)}, true, owned},
 		"committed in a group":             {nil, []entry{{kind: history.CommitGroup, call: 50, ret: 60, n: 2}}, true, unowned},
 	} {
-		r := New(spec.New(), new(Clock))
+		r := New(spec.New(), new(Clock), 2, Limits{})
 		r.clock.Widen = 10
 		if c.open {
 			r.open[7] = struct{}{}
 		}
-		w, other := new(Worker), new(Worker)
-		r.Add(w, 0, 0)
-		r.Add(other, 0, 0)
+		w, other := r.workers[0], r.workers[1]
 		s := snap
 		from := &origin{w: w, id: w.newID(), self: 7}
 		s.of = from.id

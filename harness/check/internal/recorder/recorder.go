@@ -1,5 +1,3 @@
-// Package recorder records the calls that threads make to a manager. Package harness/check/internal/record exports it, and documents
-// it. The conformance suite uses it directly, because harness/check/internal/record imports other modules for its clock.
 package recorder
 
 import "xidlab/core"
@@ -39,16 +37,26 @@ type Recorder struct {
 	open map[core.Xid]struct{} // what was begun and not finished before the last Take
 }
 
-// New returns a recorder for m that has no workers yet.
-func New(m core.Manager, clock *Clock) *Recorder {
-	return &Recorder{m: m, clock: clock, open: map[core.Xid]struct{}{}}
+// Limits set how much the logs can hold between two calls of [Recorder.Take].
+type Limits struct {
+	Ops  int // operations per worker
+	Xids int // the number of xids in sets and groups plus the number of snapshot lookups, per worker
 }
 
-// Add makes w the next worker. It preallocates a log for so many operations and xids.
-func (r *Recorder) Add(w *Worker, ops, xids int) {
-	*w = Worker{
-		id: len(r.workers), clock: r.clock, offers: offersOf(r.m), limit: ops, room: xids,
-		log: make([]entry, 0, ops), arena: make([]uint64, 0, xids),
+// Bytes returns the memory preallocated for the logs of so many workers.
+func (l Limits) Bytes(workers int) int { return workers * (l.Ops*BytesPerOp + l.Xids*BytesPerXid) }
+
+// New returns a recorder of so many workers on m.
+func New(m core.Manager, clock *Clock, workers int, l Limits) *Recorder {
+	r := &Recorder{m: m, clock: clock, open: map[core.Xid]struct{}{}}
+	for id := range workers {
+		r.workers = append(r.workers, &Worker{
+			id: id, clock: clock, offers: offersOf(m), limit: l.Ops, room: l.Xids,
+			log: make([]entry, 0, l.Ops), arena: make([]uint64, 0, l.Xids),
+		})
 	}
-	r.workers = append(r.workers, w)
+	return r
 }
+
+// Workers returns the workers, by their number.
+func (r *Recorder) Workers() []*Worker { return r.workers }

@@ -10,7 +10,8 @@ import (
 )
 
 // Take returns the operations since the last Take, and empties the logs. Each worker but the last must have
-// paused, or be stuck in a call.
+// paused, or be stuck in a call. A stuck call is recorded without a return, and the recording cannot continue.
+// Take pauses the last worker itself, so call it from that worker's goroutine or after its end.
 func (r *Recorder) Take() *history.History {
 	r.workers[len(r.workers)-1].Pause()
 	h := &history.History{Header: r.header()}

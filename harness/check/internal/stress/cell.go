@@ -11,7 +11,8 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/check/internal/history"
-	"xidlab/harness/check/internal/record"
+	"xidlab/harness/check/internal/recorder"
+	"xidlab/harness/check/internal/stamp"
 	"xidlab/harness/internal/workload"
 	"xidlab/internal/affinity"
 	"xidlab/internal/calllog"
@@ -26,10 +27,10 @@ import (
 type cell struct {
 	load    workload.Load
 	mode    Mode
-	clock   *record.Clock
+	clock   *stamp.Clock
 	manager func() core.Manager
 	seed    uint64
-	limits  record.Limits
+	limits  recorder.Limits
 
 	steps      int  // of each worker in a window; 0: windows end by time
 	interleave bool // see Config
@@ -44,7 +45,7 @@ type cell struct {
 type crew struct {
 	*cell
 	run      workload.Run
-	recorder *record.Recorder
+	recorder *recorder.Recorder
 	workers  []*hand
 
 	length time.Duration // of the window; written between windows, while the workers wait
@@ -62,7 +63,7 @@ type crew struct {
 type hand struct {
 	*crew
 	w    workload.Worker
-	rec  *record.Worker
+	rec  *recorder.Worker
 	cpu  int           // or -1
 	next chan struct{} // a window begins; closed: the end
 	done chan struct{} // the window is over
@@ -95,12 +96,12 @@ func (c *cell) record(ctx context.Context, length time.Duration) error {
 	m := c.manager()
 	c.engine, m = calllog.Of(m) != nil, onerow.Wrap(m)
 	defer lifecycle.Close(m)
-	recorder := record.New(m, c.clock, c.mode.Workers, c.limits)
-	run, err := c.start(recorder)
+	rec := recorder.New(m, c.clock.Stamps(), c.mode.Workers+1, c.limits) // the last one prepares and finishes
+	run, err := c.start(rec)
 	if err != nil {
 		return err
 	}
-	crew := &crew{cell: c, run: run, recorder: recorder}
+	crew := &crew{cell: c, run: run, recorder: rec}
 	defer crew.dismiss()
 	if err := crew.muster(); err != nil {
 		return err
@@ -111,11 +112,11 @@ func (c *cell) record(ctx context.Context, length time.Duration) error {
 			return err
 		}
 		if err := crew.windowed(min(window, time.Until(until))); err != nil {
-			c.take(recorder.Take())
+			c.take(rec.Take())
 			return err
 		}
-		on := c.take(recorder.Take())
-		if err := recorder.Err(); err != nil {
+		on := c.take(rec.Take())
+		if err := rec.Err(); err != nil {
 			c.garbled = true
 			return &brokenError{err: err}
 		}
@@ -124,9 +125,9 @@ func (c *cell) record(ctx context.Context, length time.Duration) error {
 		}
 	}
 	err = crew.finish()
-	c.take(recorder.Take())
-	if err == nil && recorder.Err() != nil {
-		err = &brokenError{err: recorder.Err()}
+	c.take(rec.Take())
+	if err == nil && rec.Err() != nil {
+		err = &brokenError{err: rec.Err()}
 	}
 	return err
 }
@@ -140,7 +141,7 @@ func (c *cell) continues(windows int, until time.Time) bool {
 }
 
 // start starts the load. What it notices while it prepares is a broken promise.
-func (c *cell) start(r *record.Recorder) (workload.Run, error) {
+func (c *cell) start(r *recorder.Recorder) (workload.Run, error) {
 	var started workload.Run
 	if err := watched("the load's setup", func() (err error) {
 		started, err = c.load.Start(r.Manager(), c.mode.Workers, c.seed)
@@ -180,7 +181,7 @@ func (c *crew) finish() error {
 		if _, err := c.run.Finish(); err != nil {
 			return &brokenError{err: err} // even if it says that something is unsupported
 		}
-		return onerow.CheckIdle(c.recorder.Worker(0).Recorded())
+		return onerow.CheckIdle(c.recorder.Workers()[0].Recorded())
 	})
 }
 
@@ -201,7 +202,7 @@ func caught(who string, err *error) {
 func (c *crew) muster() error {
 	ready := make(chan error)
 	for i := range c.mode.Workers {
-		h := &hand{crew: c, w: c.run.Worker(i), rec: c.recorder.Worker(i), cpu: -1, next: make(chan struct{}), done: make(chan struct{}, 1)}
+		h := &hand{crew: c, w: c.run.Worker(i), rec: c.recorder.Workers()[i], cpu: -1, next: make(chan struct{}), done: make(chan struct{}, 1)}
 		if c.mode.CPUs != nil {
 			h.cpu = c.mode.CPUs[i%len(c.mode.CPUs)]
 		}

@@ -7,14 +7,13 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/harness/check/internal/record"
 	"xidlab/harness/check/internal/recorder"
 	"xidlab/harness/check/script"
 	"xidlab/harness/internal/workload"
 )
 
 // A Script is one of package script as a [workload.Load]. It runs only on the manager that
-// [record.Recorder.Manager] returns.
+// [recorder.Recorder.Manager] returns.
 type Script struct{ script *script.Script }
 
 func (s *Script) Name() string    { return s.script.Name }
@@ -37,8 +36,8 @@ func (s *Script) Start(m core.Manager, workers int, seed uint64) (workload.Run, 
 	}
 	var calls []*recorder.Worker
 	for i := 0; i < workers && err == nil; i++ {
-		if w, ok := record.WorkerOf(workload.For(m, i)); ok {
-			calls = append(calls, w.Calls())
+		if w, ok := recorder.WorkerOf(workload.For(m, i)); ok {
+			calls = append(calls, w)
 		} else {
 			err = errNotRecorded
 		}
@@ -56,7 +55,7 @@ func (s *Script) Start(m core.Manager, workers int, seed uint64) (workload.Run, 
 }
 
 // errNotRecorded: nobody would judge the answers.
-var errNotRecorded = errors.New("it runs only on the manager of a record.Recorder")
+var errNotRecorded = errors.New("it runs only on the manager of a recorder.Recorder")
 
 // A scriptRun is a script on one manager.
 type scriptRun struct {

@@ -13,7 +13,8 @@ import (
 	"xidlab/core"
 	"xidlab/harness/check/internal/history"
 	"xidlab/harness/check/internal/linear"
-	"xidlab/harness/check/internal/record"
+	"xidlab/harness/check/internal/recorder"
+	"xidlab/harness/check/internal/stamp"
 	"xidlab/harness/check/script"
 	"xidlab/harness/internal/workload"
 	"xidlab/internal/format"
@@ -25,8 +26,8 @@ type Config struct {
 	Manager func() core.Manager
 	Loads   []workload.Load
 	Modes   []Mode
-	Clocks  []*record.Clock // each recording picks one of these clocks at random
-	Budget  time.Duration   // the time for recording and checking; it is extended if almost no operations have overlapped yet
+	Clocks  []*stamp.Clock // each recording picks one of these clocks at random
+	Budget  time.Duration  // the time for recording and checking; it is extended if almost no operations have overlapped yet
 	Seed    uint64
 
 	// Recorded, if not nil, is called with each recording before the next one
@@ -102,9 +103,9 @@ const (
 )
 
 // limits of the logs, for each of so many workers.
-func limits(workers int) record.Limits {
+func limits(workers int) recorder.Limits {
 	ops := max(60_000/workers, 2_000) // a window for all
-	return record.Limits{Ops: ops, Xids: 4 * ops}
+	return recorder.Limits{Ops: ops, Xids: 4 * ops}
 }
 
 // Run records and checks until the time is up or it finds a violation. Each
@@ -123,7 +124,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 func runWith(ctx context.Context, cfg Config, checker func(*history.History) *linear.Verdict) (*Report, error) {
 	if cfg.Interleave {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-		cfg.Clocks = []*record.Clock{record.NewYieldingCounter()}
+		cfg.Clocks = []*stamp.Clock{stamp.NewYieldingCounter()}
 	}
 	s := &stress{
 		cfg: cfg, checker: checker, until: time.Now().Add(cfg.Budget), began: time.Now(),
@@ -131,7 +132,7 @@ func runWith(ctx context.Context, cfg Config, checker func(*history.History) *li
 	}
 	err := s.rounds(ctx)
 	for _, m := range cfg.Modes {
-		s.rep.Memory = max(s.rep.Memory, limits(m.Workers).Bytes(m.Workers))
+		s.rep.Memory = max(s.rep.Memory, limits(m.Workers).Bytes(m.Workers+1))
 	}
 	for _, c := range cfg.Clocks {
 		if err == nil {
@@ -258,7 +259,7 @@ func (s *stress) note(format string, args ...any) {
 }
 
 // cell makes one recording, and judges each of its windows before the next.
-func (s *stress) cell(ctx context.Context, p pair, clock *record.Clock, seed uint64, share time.Duration) error {
+func (s *stress) cell(ctx context.Context, p pair, clock *stamp.Clock, seed uint64, share time.Duration) error {
 	if s.cfg.Interleave {
 		p.mode = Mode{Workers: p.mode.Workers}
 	}
@@ -275,7 +276,7 @@ func (s *stress) cell(ctx context.Context, p pair, clock *record.Clock, seed uin
 	}
 	if s.counted() {
 		c.steps = max(s.cfg.Steps, 1)
-		c.limits = record.Limits{} // the logs grow as needed
+		c.limits = recorder.Limits{} // the logs grow as needed
 	}
 	c.take = func(h *history.History) bool {
 		all.Header = h.Header

@@ -14,7 +14,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/check/internal/history"
 	"xidlab/harness/check/internal/linear"
-	"xidlab/harness/check/internal/record"
+	"xidlab/harness/check/internal/stamp"
 	"xidlab/harness/internal/workload"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
@@ -44,9 +44,9 @@ var modes = sync.OnceValue(func() []Mode {
 	return modes
 })
 
-var clocks = sync.OnceValue(func() []*record.Clock {
-	clocks := []*record.Clock{record.NewCounter()}
-	if tsc, err := record.NewTSC(pin.ReadTopology().Order(), pin.NewClock()); err == nil {
+var clocks = sync.OnceValue(func() []*stamp.Clock {
+	clocks := []*stamp.Clock{stamp.NewCounter()}
+	if tsc, err := stamp.NewTSC(pin.ReadTopology().Order(), pin.NewClock()); err == nil {
 		clocks = append(clocks, tsc)
 	}
 	return clocks

@@ -12,6 +12,7 @@ import (
 
 	"xidlab/internal/catalog"
 	"xidlab/internal/sched"
+	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
 
@@ -32,9 +33,7 @@ func TestRetries(t *testing.T) {
 	before, rest, found := strings.Cut(string(text), heading)
 	documented, after, _ := strings.Cut(rest, "\n\n")
 	if found && *update {
-		if err := os.WriteFile(file, []byte(before+heading+table+"\n\n"+after), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, before+heading+table+"\n\n"+after)
 	} else if documented != table {
 		t.Errorf("%s is out of date: run this test with -update to write\n%s%s", file, heading, table)
 	}

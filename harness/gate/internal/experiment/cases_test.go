@@ -16,6 +16,7 @@ import (
 	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 // casesOptions compares the two sides of testdata/cases. Time passes only when that
@@ -123,7 +124,7 @@ func TestOrdinaryBenchmarks(t *testing.T) {
 	o.Skip, o.AllowNew, o.AllocTolerance, o.ContentionCPUs = "NumCPU", true, 0.01, 2
 	log := logOf(&o)
 	defer func() {
-		matches(t, log.String(), `Data/small in the base \w+ printed:\n.*: no data.bin\n`,
+		testtext.Matches(t, log.String(), `Data/small in the base \w+ printed:\n.*: no data.bin\n`,
 			`Skips in the working tree printed:\n.*: no GPU\n`, `Broken/panics in the working tree printed:\n\| panic: no route\n`,
 			`Broken/base in the base \w+ printed:\n.*: loading\n.*: bad checksum\n`, `\n\| panic: second iteration\n`)
 	}()
@@ -190,7 +191,7 @@ func TestFailingTestMain(t *testing.T) {
 		t.Setenv("CASES_MAIN", c.main)
 		log := logOf(&o)
 		wantOutcomes(t, judge(t, o), Error, map[string]string{"Healthy": c.want + seeLog})
-		matches(t, log.String(), c.printed)
+		testtext.Matches(t, log.String(), c.printed)
 	}
 }
 
@@ -288,6 +289,6 @@ func TestLongSampleTimesOut(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := e.report(b)
-		matches(t, string(r.Verdict)+": "+r.words(), c.want+".*did not end")
+		testtext.Matches(t, string(r.Verdict)+": "+r.words(), c.want+".*did not end")
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 // change commits a module and then edits it. In its files, «a|b» is a on the base and b afterwards.
@@ -75,16 +76,16 @@ func TestIdentity(t *testing.T) {
 		"linked/p_test.go": fixed, "linked/testdata": "-> ../pages", "pages/x.md": "«a|b»",
 		"size": "a",
 	})
-	matches(t, printed(t, judge(t, o)),
+	testtext.Matches(t, printed(t, judge(t, o)),
 		`same.X +PASS +1000 +1000 +identical`, `paths.X +PASS +1000 +1000 +identical`,
 		`linked.X +PASS .* 7 `, `embed.X +PASS .* 7 `,
 		`init.X +FAIL .*measured in full: its binaries are equal, but its first samples did not agree`,
 		`the toolchain line changed from go1.24.0 to go1.24.1`)
 	o.Targets[0].Packages, o.Setup = []string{"./same"}, "true"
-	matches(t, printed(t, judge(t, o)), `X +PASS .* 7 `, `measured in full, because -setup`)
+	testtext.Matches(t, printed(t, judge(t, o)), `X +PASS .* 7 `, `measured in full, because -setup`)
 	o.Setup = ""
 	testfile.Write(t, filepath.Join(o.Dir, "size"), "bb")
-	matches(t, printed(t, judge(t, o)), `X +PASS .* 7 `, `they may read a changed file: size`)
+	testtext.Matches(t, printed(t, judge(t, o)), `X +PASS .* 7 `, `they may read a changed file: size`)
 }
 
 func TestSteadyStateOfProcesses(t *testing.T) {
@@ -114,7 +115,7 @@ func BenchmarkAlloc(b *testing.B) { for range b.N { Grow() }; takes(b, 1000); b.
 	if err := errors.Join(e.Explain(t.Context(), s, r, ""), e.Close(false)); err != nil {
 		t.Fatal(err)
 	}
-	matches(t, printed(t, r),
+	testtext.Matches(t, printed(t, r),
 		`Periodic +accepted +1000 +1500 .*FAIL: long samples decide`, `Once +PASS .*long samples decide.*\)\n`,
 		`Limited +PASS .*short samples only: a long one fails on the base .*status 1, and the log.*\)\n`, `Crash +ERROR .*exit status 2`,
 		`Queries +accepted .*FAIL: worse: 1 → 2 q\n`, `Input +PASS .*8 → 4 MB/s; the benchmark's source changed \(p_test.go\)\n`,
@@ -147,7 +148,7 @@ func BenchmarkStill(b *testing.B) { if takes(b, 1000); b.N > 1 { b.Fail() } }`),
 		"Fatal": "new", "Late": "new", "Typo": "new", "Input": "new", "Beside": "ERROR: .*outside the repository", "Silent": "ERROR: .*the base lacks data/", "Still": "ERROR",
 		"Generated": "ERROR: .*the base lacks generated/gen.go", "Data": "ERROR: .*the base lacks data/x.bin",
 	})
-	matches(t, printed(t, r), `Late +new +1000 +it fails on the base`)
+	testtext.Matches(t, printed(t, r), `Late +new +1000 +it fails on the base`)
 	o.AllowNew, o.Targets[0].Bench = false, "Fatal"
 	wantOutcomes(t, judge(t, o), Error, map[string]string{"Fatal": "ERROR: .*add -allow-new"})
 }
@@ -224,10 +225,10 @@ func BenchmarkMetric(b *testing.B) { takes(b, 1000); b.ReportMetric(float64(Cost
 	for _, b := range r.Benchmarks {
 		got = append(got, fmt.Sprint(b.Bench, b.Changed, b.Profile != nil, b.MemoryProfile != nil))
 	}
-	matches(t, strings.Join(got, "\n"), `Both\[m.Grow\] true true`, `Time\[m.Cost\] true false`,
+	testtext.Matches(t, strings.Join(got, "\n"), `Both\[m.Grow\] true true`, `Time\[m.Cost\] true false`,
 		`Metric\[m.Cost\] false false`)
 	for _, write := range []func(io.Writer) error{r.WriteTable, r.WriteMarkdown, r.WriteAnnotations} {
-		matches(t, reportText(t, write), `Both is 10.0× slower .*m.Grow, p.go:4`, `m.Grow: .* B/op \(p.go:4\)`,
+		testtext.Matches(t, reportText(t, write), `Both is 10.0× slower .*m.Grow, p.go:4`, `m.Grow: .* B/op \(p.go:4\)`,
 			`it reaches changed code in m.Cost`)
 	}
 }

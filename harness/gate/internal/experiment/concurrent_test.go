@@ -8,6 +8,7 @@ import (
 
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 func TestConcurrentBenchmarksGetTwoCPUs(t *testing.T) {
@@ -62,7 +63,7 @@ func wait() { for range 20 { var g sync.WaitGroup; g.Add(1); group <- &g; g.Wait
 	}
 	r := runGate(t, o)
 	wantOutcomes(t, r, Pass, map[string]string{"Plain": "PASS", "Plain-2": "PASS"})
-	matches(t, printed(t, r), `count as concurrent where tracing failed`)
+	testtext.Matches(t, printed(t, r), `count as concurrent where tracing failed`)
 }
 
 func TestChangedNestedModule(t *testing.T) {

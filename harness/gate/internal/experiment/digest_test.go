@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xidlab/harness/gate/internal/build"
+	"xidlab/internal/test/testtext"
 )
 
 func TestLargeSuiteShowsFindings(t *testing.T) {
@@ -34,7 +35,7 @@ func TestLargeSuiteShowsFindings(t *testing.T) {
 		for name := range strings.FieldsSeq("Unchanged Unmeasured Plain Slower Broken Accepted Noisy Noted") {
 			got = append(got, strings.Count(text, name+"/"))
 		}
-		if matches(t, text, patterns...); fmt.Sprint(got) != names {
+		if testtext.Matches(t, text, patterns...); fmt.Sprint(got) != names {
 			t.Errorf("the names occur %v times, want %s in\n%s", got, names, text)
 		}
 		for _, cause := range []string{"no time", "no build", "a note"} {
@@ -51,7 +52,7 @@ func TestLargeSuiteShowsFindings(t *testing.T) {
 		t.Errorf("the statistics have %d rows", rows)
 	}
 	want(reportText(t, r.WriteAnnotations), "[0 11 0 24 5 2 4 4]", "::error title=ERROR%3A Broken/0 and 3 more::")
-	matches(t, r.Headline(), "223 of 272 benchmarks pass.*; 38 measured, 200 with unchanged code$")
+	testtext.Matches(t, r.Headline(), "223 of 272 benchmarks pass.*; 38 measured, 200 with unchanged code$")
 	if n := reportSuite(t, r).Tests; n != len(r.Benchmarks) {
 		t.Errorf("JUnit has %d tests", n)
 	}
@@ -138,7 +139,7 @@ func TestTextOfARun(t *testing.T) {
 			`INCONCLUSIVE: a regression is not ruled out: 0 measured \+30.0 % \(1.00 → 1.30 µs\)\n`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			matches(t, reportText(t, concluded(t, c.budget, c.models...).WriteTable), "^"+c.want)
+			testtext.Matches(t, reportText(t, concluded(t, c.budget, c.models...).WriteTable), "^"+c.want)
 		})
 	}
 }
@@ -246,7 +247,7 @@ func TestFirstLookInTheText(t *testing.T) {
 			r.Benchmarks = append(r.Benchmarks, Report{Benchmark: b, Verdict: Inconclusive, Reason: "no time"})
 		}
 		e.noteRuledOut(&State{}, r.Benchmarks)
-		matches(t, reportText(t, r.WriteTable), want)
+		testtext.Matches(t, reportText(t, r.WriteTable), want)
 	}
 }
 
@@ -269,14 +270,14 @@ func TestSharedCauseNamesABenchmarkOnce(t *testing.T) {
 	})
 	s.Subjects[0].Units = map[string]Unit{"q": {Better: Lower}}
 	r := &Result{Verdict: Inconclusive, Rule: cfg.Rule, Benchmarks: finish(t, cfg, s)}
-	matches(t, reportText(t, r.WriteTable), `^[^;]*out of time[^;]*\n\n`, `\n0 \(INCONCLUSIVE\): out of time`)
+	testtext.Matches(t, reportText(t, r.WriteTable), `^[^;]*out of time[^;]*\n\n`, `\n0 \(INCONCLUSIVE\): out of time`)
 }
 
 func TestLimitsOfAVerdictAreShown(t *testing.T) {
 	unchecked := concluded(t, 4*time.Second, slower)
-	matches(t, reportText(t, unchecked.WriteAnnotations), `^::error .*%0Ashort samples only: no time for long ones\n$`)
+	testtext.Matches(t, reportText(t, unchecked.WriteAnnotations), `^::error .*%0Ashort samples only: no time for long ones\n$`)
 	skipped := &Result{Verdict: Pass, Benchmarks: []Report{{Verdict: Pass, Identical: true}}}
 	for _, write := range []func(io.Writer) error{skipped.WriteTable, skipped.WriteMarkdown} {
-		matches(t, reportText(t, write), `only a first look; -measure-identical measures it in full`)
+		testtext.Matches(t, reportText(t, write), `only a first look; -measure-identical measures it in full`)
 	}
 }

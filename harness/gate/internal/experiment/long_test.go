@@ -6,10 +6,11 @@ import (
 	"math"
 	"path/filepath"
 	"reflect"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
+
+	"xidlab/internal/test/testtext"
 )
 
 // A model returns the sample of n iterations. An ordinary one takes a microsecond.
@@ -75,15 +76,6 @@ func finish(t *testing.T, cfg *Config, s *State) (all []Report) {
 	return all
 }
 
-func matches(t *testing.T, got string, patterns ...string) {
-	t.Helper()
-	for _, pattern := range patterns {
-		if !regexp.MustCompile(pattern).MatchString(got) {
-			t.Errorf("no %s in\n%s", pattern, got)
-		}
-	}
-}
-
 func TestLongSamples(t *testing.T) {
 	lateBytes := extraBytes(func(n float64) float64 { return 8 * max(n-100_000, 0) })
 	lateGross := extra(func(n float64) float64 { return 2500 * n * min(math.Floor(n/500_000), 1) })
@@ -116,7 +108,7 @@ func TestLongSamples(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			cfg, s := modelled(1, 0, c.budget, c.model)
 			r := finish(t, cfg, s)[0]
-			matches(t, fmt.Sprintf("%s %s %d %s", r.Verdict, r.Long.Status, r.Long.N, r.words()), "^"+c.want)
+			testtext.Matches(t, fmt.Sprintf("%s %s %d %s", r.Verdict, r.Long.Status, r.Long.N, r.words()), "^"+c.want)
 			if s.Spent > c.budget || r.Verdict == Pass && len(r.Exact) > 0 {
 				t.Errorf("took %v; allocations %v", s.Spent, r.Exact)
 			}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 func TestDependentBenchmarks(t *testing.T) {
@@ -73,7 +74,7 @@ func TestRuledOut(t *testing.T) {
 		same := Slice{Nanoseconds: 1000}
 		e, c := withLook(same, append(slices.Repeat([]Slice{same}, pairs-1), Slice{Nanoseconds: 1295})...)
 		e.noteRuledOut(&State{}, []Report{{Benchmark: c.Benchmark, Verdict: Inconclusive}})
-		matches(t, strings.Join(e.Notes, "\n"), "^.*"+want+"$")
+		testtext.Matches(t, strings.Join(e.Notes, "\n"), "^.*"+want+"$")
 	}
 	if got := upperBound(append(make([]float64, 10), math.Ln2)); got != 0 {
 		t.Errorf("one outlier in eleven raises the bound to %v %%", got)

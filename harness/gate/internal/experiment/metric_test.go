@@ -8,6 +8,7 @@ import (
 	"golang.org/x/perf/benchfmt"
 
 	"xidlab/harness/gate/internal/benchout"
+	"xidlab/internal/test/testtext"
 )
 
 func TestCustomMetrics(t *testing.T) {
@@ -40,7 +41,7 @@ func TestCustomMetrics(t *testing.T) {
 			s.Subjects[0].Units = map[string]Unit{"q": c.unit}
 		}
 		r := finish(t, cfg, s)[0]
-		matches(t, string(r.Verdict)+" "+r.words(), "^"+c.want)
+		testtext.Matches(t, string(r.Verdict)+" "+r.words(), "^"+c.want)
 	}
 }
 

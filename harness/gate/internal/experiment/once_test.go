@@ -6,6 +6,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"testing"
+
+	"xidlab/internal/test/testtext"
 )
 
 // A short sample of these models has 30,000 iterations, and a long one up to a million.
@@ -70,7 +72,7 @@ func TestOneTimeCosts(t *testing.T) {
 			}
 			finish(t, cfg, s)
 			r := (&Experiment{Options: Options{Rule: cfg.Rule, AllocTolerance: cfg.tolerance}}).report(b)
-			matches(t, fmt.Sprint(r.Verdict, " ", signed(r.slowdown()), " ", r.Exact), "^"+c.want)
+			testtext.Matches(t, fmt.Sprint(r.Verdict, " ", signed(r.slowdown()), " ", r.Exact), "^"+c.want)
 			if slices.Contains(r.Notes, onceNote) != c.noted || math.Abs(r.Interval[0]-r.slowdown()) > 1e-9 {
 				t.Errorf("notes %q, interval %v, %d long iterations", r.Notes, *r.Interval, b.Long.Iterations)
 			}

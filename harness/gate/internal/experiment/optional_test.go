@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 func TestOptionalBenchmarks(t *testing.T) {
@@ -18,7 +19,7 @@ func BenchmarkGained(b *testing.B) { «b.Skip()|takes(b, 1000)» }
 	o.Optional = func(b Benchmark) bool { return b.Bench != "BenchmarkRequired" }
 	e := mustOpen(t, o)
 	s, cfg := mustStart(t, e), e.Config()
-	matches(t, printed(t, e.Result(s)), `Required +INCONCLUSIVE`, `Slower +INCONCLUSIVE`, `Same +unmeasured`,
+	testtext.Matches(t, printed(t, e.Result(s)), `Required +INCONCLUSIVE`, `Slower +INCONCLUSIVE`, `Same +unmeasured`,
 		`does not cover 1 benchmark, .*: Same;`, `0 of 2 benchmarks pass, .* 1 unmeasured, 2 new\n`)
 	var order []string
 	cfg.Budget, cfg.Progress = ample, func(p Progress) { order = append(order, p.Report.Benchmark.String()) }

@@ -8,6 +8,7 @@ import (
 
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 // Each benchmark prints a secret in another way. The log has it unchanged, and nothing else has any part of it.
@@ -42,7 +43,7 @@ func BenchmarkY(*testing.B) {}`),
 	if strings.Contains(reports, "SECRET") {
 		t.Errorf("a secret is outside the log:\n%s", reports)
 	}
-	matches(t, reports, `Panic.* \(ERROR\): the working tree: `+crashed, `Silent \(ERROR\): the working tree: it failed;`,
+	testtext.Matches(t, reports, `Panic.* \(ERROR\): the working tree: `+crashed, `Silent \(ERROR\): the working tree: it failed;`,
 		`Long: short samples only: a long one fails`, `Repaired counts as new`)
 	for _, secret := range []string{"1  <a>\t#b %0A", "2", "3\n| ::error::SECRET4\r| ::x", "5", "6", "7", "8", "9", "10", "11"} {
 		if n := strings.Count(log.String(), "SECRET"+secret+"\n"); n != 1 {

@@ -7,6 +7,7 @@ import (
 	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 // The test binaries are equal. Only the source of a command differs, which BenchmarkTool gets from a process.
@@ -28,15 +29,15 @@ func BenchmarkClient(b *testing.B) { takes(b, 1000) }`),
 	})
 	o.AllowNew, o.Base, o.Reach = true, "HEAD~1", true
 	repotest.Commit(t, o.Dir)
-	matches(t, printed(t, runGate(t, o)), `Tool +PASS .* 7 `, `Other +PASS .*identical`, `Repaired +new`,
+	testtext.Matches(t, printed(t, runGate(t, o)), `Tool +PASS .* 7 `, `Other +PASS .*identical`, `Repaired +new`,
 		`Client +PASS .* 7 `, `because an initializer or TestMain .* can start a process`)
 
 	o.Targets[0].Bench, o.Targets[0].Packages = "Tool", []string{"./p"}
 	testfile.Write(t, filepath.Join(o.Dir, "README.md"), "b")
 	repotest.Commit(t, o.Dir)
-	matches(t, printed(t, runGate(t, o)), `Tool +PASS .*identical`)
+	testtext.Matches(t, printed(t, runGate(t, o)), `Tool +PASS .*identical`)
 	testfile.Write(t, filepath.Join(o.Dir, "cmd/untracked.go"), tool)
-	matches(t, printed(t, runGate(t, o)), `Tool +PASS .* 7 `)
+	testtext.Matches(t, printed(t, runGate(t, o)), `Tool +PASS .* 7 `)
 
 	keys := map[string]bool{}
 	for _, edit := range []string{"one", "one", "two"} {

@@ -11,6 +11,7 @@ import (
 	"xidlab/harness/gate/internal/reach"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 func TestOnlyReachedBenchmarksAreMeasured(t *testing.T) {
@@ -24,18 +25,18 @@ func BenchmarkSlower(b *testing.B) { takes(b, «1000|2000») }
 func BenchmarkReads(b *testing.B) { text, _ := os.ReadFile("README.md"); takes(b, 1000*len(text)) }`)})
 	o.Reach = true
 	r := runGate(t, o)
-	matches(t, printed(t, r), `Tune +PASS .* 7 `, `Fill +PASS +1000 +1000 +unchanged code`, `Slower +FAIL`,
+	testtext.Matches(t, printed(t, r), `Tune +PASS .* 7 `, `Fill +PASS +1000 +1000 +unchanged code`, `Slower +FAIL`,
 		`Tuned +INCONCLUSIVE .*worse after the earlier`, `Has +INCONCLUSIVE .*worse after the earlier`,
 		`Reads +FAIL .*its code is unchanged, but`, `; 5 measured, 1 with unchanged code\n`)
-	matches(t, reportText(t, r.WriteJSON), `"identical": true,\s+"unreached": true`)
+	testtext.Matches(t, reportText(t, r.WriteJSON), `"identical": true,\s+"unreached": true`)
 
 	o.Targets[0].Bench, o.Identity = "Fill", false
-	matches(t, printed(t, runGate(t, o)), `Fill +PASS .* 7 `)
+	testtext.Matches(t, printed(t, runGate(t, o)), `Fill +PASS .* 7 `)
 	o.Identity = true
 	testfile.Write(t, filepath.Join(o.Dir, "size"), "bb")
-	matches(t, printed(t, runGate(t, o)), `Fill +PASS .* 7 `)
+	testtext.Matches(t, printed(t, runGate(t, o)), `Fill +PASS .* 7 `)
 	o.ReadsNoFiles = true
-	matches(t, printed(t, runGate(t, o)), `Fill +PASS .*unchanged code`, `PASS: the code of 1 benchmark is unchanged\n`)
+	testtext.Matches(t, printed(t, runGate(t, o)), `Fill +PASS .*unchanged code`, `PASS: the code of 1 benchmark is unchanged\n`)
 }
 
 func TestExcuse(t *testing.T) {

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"xidlab/internal/test/testtext"
 )
 
 // sample is a result with everything in it.
@@ -57,9 +59,9 @@ FAIL: against main (0123456789ab), 2 of 4 benchmarks pass, 1 fail, 1 are inconcl
 func TestMarkdown(t *testing.T) {
 	got := reportText(t, sample().WriteMarkdown)
 	open, collapsed, _ := strings.Cut(got, "<details>")
-	matches(t, open, `^### FAIL: Bad/size=1 is 12 % slower .*\n\nFAIL: against main`, `\| Bad/size=1 \| FAIL \| 17.8`,
+	testtext.Matches(t, open, `^### FAIL: Bad/size=1 is 12 % slower .*\n\nFAIL: against main`, `\| Bad/size=1 \| FAIL \| 17.8`,
 		`Not listed: 1 with`, `- Ugly \(INCONCLUSIVE\): the time was up\n`, `- a note\n`)
-	matches(t, collapsed, `\| Less \| PASS .* 7 \| 0 \| 31.88 \| .*<0.1.* 2 → 1 allocs/op`, `e-value`,
+	testtext.Matches(t, collapsed, `\| Less \| PASS .* 7 \| 0 \| 31.88 \| .*<0.1.* 2 → 1 allocs/op`, `e-value`,
 		`</details>\n\nSeed 5, 1.2s.\n$`)
 	if strings.Contains(open, "31.88") || strings.Contains(open, "blocks") {
 		t.Errorf("statistics are not collapsed:\n%s", open)
@@ -82,5 +84,5 @@ func TestAcceptedRegressionIsListed(t *testing.T) {
 	r := sample()
 	(&Experiment{Options: Options{Accept: []string{"Bad", "example.com/p.BenchmarkUgly"}}}).accept(r.Benchmarks)
 	r.Verdict = Overall(r.Benchmarks)
-	matches(t, printed(t, r)+reportText(t, r.WriteJUnit), `Bad/size=1 +accepted .*FAIL: 12.3 %`, `PASS: against .* 0 fail.* 2 accepted`, `::notice title=accepted`, `failures="0"`)
+	testtext.Matches(t, printed(t, r)+reportText(t, r.WriteJUnit), `Bad/size=1 +accepted .*FAIL: 12.3 %`, `PASS: against .* 0 fail.* 2 accepted`, `::notice title=accepted`, `failures="0"`)
 }

@@ -18,6 +18,7 @@ import (
 	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 func options(dir string) Options {
@@ -291,7 +292,7 @@ func BenchmarkParts(b *testing.B) {
 	o.Targets = append(o.Targets, o.Targets[0])
 	log := logOf(&o)
 	e := mustOpen(t, o)
-	matches(t, log.String(), `Paper in the working tree printed:\n.*: no paper\n`, `Parts/ink .*\n.*: no ink: it is dry\n`)
+	testtext.Matches(t, log.String(), `Paper in the working tree printed:\n.*: no paper\n`, `Parts/ink .*\n.*: no ink: it is dry\n`)
 	got := map[string]string{}
 	for _, s := range e.Skipped {
 		got[s.Benchmark.String()] = s.Reason
@@ -303,8 +304,8 @@ func BenchmarkParts(b *testing.B) {
 		t.Errorf("%v", e.Benchmarks)
 	}
 	r := e.Result(&State{})
-	matches(t, reportText(t, r.WriteTable), `Parts/ink \(skipped\): the benchmark is skipped at run time on both sides: the log has the reason`)
-	matches(t, reportText(t, r.WriteJUnit), `skipped="3"`)
+	testtext.Matches(t, reportText(t, r.WriteTable), `Parts/ink \(skipped\): the benchmark is skipped at run time on both sides: the log has the reason`)
+	testtext.Matches(t, reportText(t, r.WriteJUnit), `skipped="3"`)
 }
 
 // TestNoTime: a benchmark that prints no time is inconclusive, and says why; the
@@ -370,7 +371,7 @@ func TestSame(t *testing.T) {
 	if len(e.Benchmarks) != 1 {
 		t.Errorf("%v; want the one that only the working tree has", e.Benchmarks)
 	}
-	matches(t, strings.Join(e.Notes, "\n"), "both sides use the working tree's ruler, so the changes there are not")
+	testtext.Matches(t, strings.Join(e.Notes, "\n"), "both sides use the working tree's ruler, so the changes there are not")
 }
 
 // TestStateSurvives: what an interrupted run has left is there still after one that

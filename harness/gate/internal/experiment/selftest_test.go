@@ -4,13 +4,13 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testtext"
 )
 
 // records are so many runs of a kind with a verdict; one of two benchmarks is
@@ -49,11 +49,7 @@ func TestRates(t *testing.T) {
 	if err := WriteRates(&b, r); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{`A against A +3 +0 +1 +0\.0 % false FAIL`, `slowed +0 +2 +0 +100\.0 % found`, `slowed benchmarks +0 +2 +0`, `other benchmarks +9 +0 +1`, `\+12\.0 %; 1s per run`} {
-		if !regexp.MustCompile(want).MatchString(b.String()) {
-			t.Errorf("no %s in\n%s", want, b.String())
-		}
-	}
+	testtext.Matches(t, b.String(), `A against A +3 +0 +1 +0\.0 % false FAIL`, `slowed +0 +2 +0 +100\.0 % found`, `slowed benchmarks +0 +2 +0`, `other benchmarks +9 +0 +1`, `\+12\.0 %; 1s per run`)
 	line := records(1, true, Fail)[0].String()
 	if !strings.Contains(line, "found 1 of 1") || strings.Contains(line, "WRONG") {
 		t.Errorf("a slowed run: %s", line)

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"xidlab/internal/test/testtext"
 )
 
 // Contention makes the working tree slower only in the blocks whose threads run side by side.
@@ -36,7 +38,7 @@ func TestThreadsThatTakeTurns(t *testing.T) {
 		})
 		s.Subjects[0].Long = LongSamples{}
 		r := finish(t, cfg, s)[0]
-		matches(t, fmt.Sprintf("%s: %s after %d: %s", c.busy, r.Verdict, r.First.N, r.Reason), ": "+c.want)
+		testtext.Matches(t, fmt.Sprintf("%s: %s after %d: %s", c.busy, r.Verdict, r.First.N, r.Reason), ": "+c.want)
 	}
 }
 
@@ -53,7 +55,7 @@ func TestLongSamplesThatTakeTurns(t *testing.T) {
 			return sample
 		})
 		r := finish(t, cfg, s)[0]
-		matches(t, fmt.Sprint(r.Verdict, " ", r.Long.Status, " ", r.words()), want)
+		testtext.Matches(t, fmt.Sprint(r.Verdict, " ", r.Long.Status, " ", r.words()), want)
 	}
 }
 
@@ -92,6 +94,6 @@ func TestAdviceOnLoad(t *testing.T) {
 			}
 		}
 		b.Units = map[string]Unit{"q": {Better: Lower}}
-		matches(t, strings.Join(defaultRule(1).final(b, 0).causes, "; "), "^[^;]*"+want) // the metric has the same cause
+		testtext.Matches(t, strings.Join(defaultRule(1).final(b, 0).causes, "; "), "^[^;]*"+want) // the metric has the same cause
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"xidlab/internal/format"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 )
 
 // TestStart: a process has the CPUs that it is given, and we keep ours.
@@ -92,7 +93,7 @@ func TestBusyMachine(t *testing.T) {
 	o.ContentionCPUs, o.Timeout, o.Rule.Blocks = 2, time.Hour, leastBlocks
 	r := runGate(t, o)
 	wantOutcomes(t, r, Inconclusive, map[string]string{"Mutex": "PASS: $", "Mutex-2": "INCONCLUSIVE: .*take turns"})
-	matches(t, reportText(t, r.WriteTable),
+	testtext.Matches(t, reportText(t, r.WriteTable),
 		"^INCONCLUSIVE: a regression of Mutex-2 is not ruled out: contention was not measured",
 		"no slowdown is ruled out for Mutex-2")
 

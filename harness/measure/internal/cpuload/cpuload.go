@@ -7,14 +7,14 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"xidlab/internal/limits"
+	"xidlab/internal/host"
 	"xidlab/internal/pin"
 )
 
 // Watch returns a function that reports whether other processes and the hypervisor have since
 // taken over a fifth of this process's CPUs. It reports false where the system does not tell.
 func Watch() (busy func() bool) {
-	cpus := limits.Allowed() // without the list, no external time is found
+	cpus := host.Allowed() // without the list, no external time is found
 	began, before := time.Now(), external(cpus)
 	return func() bool {
 		const resolution = 20 * time.Millisecond

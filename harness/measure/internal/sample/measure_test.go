@@ -22,6 +22,7 @@ import (
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
@@ -279,11 +280,7 @@ func TestBrokenPromises(t *testing.T) {
 	if !errors.Is(err, exit.ErrBroken) {
 		t.Fatalf("got %v, want exit.ErrBroken", err)
 	}
-	for _, want := range []string{"Txn/variant=hasty/threads=1/", "Txn/variant=hasty/threads=2/", "does not include xid", "moody", "panic: moody"} {
-		if !strings.Contains(err.Error(), want) {
-			t.Errorf("%q is not in the error:\n%v", want, err)
-		}
-	}
+	testtext.Contains(t, err.Error(), "Txn/variant=hasty/threads=1/", "Txn/variant=hasty/threads=2/", "does not include xid", "moody", "panic: moody")
 	if !slices.ContainsFunc(notes, func(n string) bool {
 		return strings.Contains(n, "bare does not run rollback: workload rollback: core.Pruner")
 	}) {

@@ -22,6 +22,7 @@ import (
 	"xidlab/harness/report"
 	"xidlab/harness/verdict/costs"
 	"xidlab/internal/test/sample"
+	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 )
 
@@ -377,11 +378,7 @@ func TestWithoutScripts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"Choose epoch", "Speed-up over rwmutex", "Trade-offs", "Glossary"} {
-		if !strings.Contains(text, want) {
-			t.Errorf("no %q", want)
-		}
-	}
+	testtext.Contains(t, text, "Choose epoch", "Speed-up over rwmutex", "Trade-offs", "Glossary")
 	if strings.Contains(text, "Save SVG") {
 		t.Error("a button that needs the script is shown")
 	}

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package limits
+package host
 
 import (
 	"errors"
@@ -8,8 +8,8 @@ import (
 	"runtime"
 )
 
-// Confine is not supported on this system.
-func Confine([]int) (undo func(), err error) {
+// confine is not supported on this system.
+func confine([]int) (undo func(), err error) {
 	return nil, fmt.Errorf("set the CPU affinity on %s: %w", runtime.GOOS, errors.ErrUnsupported)
 }
 

@@ -1,4 +1,4 @@
-package record
+package stamp
 
 import (
 	"errors"
@@ -61,6 +61,9 @@ func NewTSC(cpus []int, ticks Ticks) (*Clock, error) {
 		Read: fencedTSC, Nanoseconds: ticks.Nanoseconds, Widen: widening(apart), Origin: fencedTSC(),
 	}}, nil
 }
+
+// Stamps returns what a recorder reads.
+func (c *Clock) Stamps() *recorder.Clock { return &c.stamps }
 
 // Name is "counter" or "tsc".
 func (c *Clock) Name() string {

@@ -1,4 +1,4 @@
-package record
+package stamp
 
 import (
 	"slices"
@@ -7,9 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/check/internal/history"
+	"xidlab/harness/check/internal/recorder"
 	"xidlab/internal/affinity"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testsize"
+	"xidlab/variants/rwmutex"
 )
 
 // twoCPUs returns two CPUs with trusted counters, or skips the test and says why.
@@ -190,4 +193,51 @@ func BenchmarkStamp(b *testing.B) {
 			tsc.stamps.Now()
 		}
 	})
+}
+
+// TestThreads: workers at once, stamped by either clock, windows in between. The
+// race detector looks on.
+func TestThreads(t *testing.T) {
+	clocks := []*Clock{NewCounter()}
+	if tsc, err := NewTSC(pin.ReadTopology().Order(), pin.NewClock()); err == nil {
+		clocks = append(clocks, tsc)
+	}
+	for _, clock := range clocks {
+		const workers, windows, rounds = 4, 3, 200
+		r := recorder.New(rwmutex.New(), clock.Stamps(), workers, recorder.Limits{Ops: rounds * 8, Xids: rounds * 8})
+		for range windows {
+			var wg sync.WaitGroup
+			for _, w := range r.Workers() {
+				wg.Go(func() {
+					for range rounds {
+						x := w.Begin()
+						g := w.Retain(x)
+						g.Includes(x)
+						g.Includes(1)
+						_ = w.Commit(x)
+						g.Release()
+					}
+					w.Pause()
+				})
+			}
+			wg.Wait()
+			h := r.Take()
+			if err := h.Validate(); err != nil {
+				t.Fatal(err)
+			}
+			kinds := map[history.Kind]int{}
+			for _, o := range h.Ops {
+				kinds[o.Kind]++
+				if o.Kind == history.Retain && len(o.Probes) == 0 && o.Other != 1 {
+					t.Fatalf("no answers: %v", o.String())
+				}
+			}
+			if n := workers * rounds; kinds[history.Begin] != n || kinds[history.Release] != n || kinds[history.Lookup] < n {
+				t.Fatalf("%s: recorded %v", clock.Name(), kinds)
+			}
+			if (h.Clock == history.Nanoseconds) != (clock.ticks != nil) || (h.Skew > 0) != (clock.ticks != nil) {
+				t.Errorf("header %+v", h.Header)
+			}
+		}
+	}
 }

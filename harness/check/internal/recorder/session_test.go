@@ -1,4 +1,4 @@
-package record
+package recorder
 
 import (
 	"strings"
@@ -6,12 +6,13 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
+	"xidlab/harness/internal/workload"
 )
 
 func TestSessionCallsAreRecordedAsPlainCalls(t *testing.T) {
-	r := New(spec.New(), NewCounter(), 1, few)
-	w := r.Worker(0)
-	s := core.Open(r.Manager().Worker(0))
+	r := New(spec.New(), new(Clock), 2, few)
+	w := r.workers[0]
+	s := core.Open(workload.For(r.Manager(), 0))
 	_, _ = s.Begin()
 	_, _ = s.Begin() // busy
 	_, _ = s.Retain()
@@ -60,8 +61,8 @@ func TestSessionCallsAreRecordedAsPlainCalls(t *testing.T) {
 }
 
 func TestSessionWithoutARetainerTakesSnapshots(t *testing.T) {
-	r := New(struct{ core.Manager }{spec.New()}, NewCounter(), 1, few)
-	s := core.Open(r.Manager().Worker(0))
+	r := New(struct{ core.Manager }{spec.New()}, new(Clock), 2, few)
+	s := core.Open(workload.For(r.Manager(), 0))
 	_, _ = s.Retain()
 	_ = s.Release()
 	_, _ = s.Retain()
@@ -84,8 +85,8 @@ type lenientSession struct{ core.Session }
 func (lenientSession) Release() error { return nil }
 
 func TestWrongErrorOfASession(t *testing.T) {
-	r := New(lenient{spec.New()}, NewCounter(), 1, few)
-	_ = core.Open(r.Manager().Worker(0)).Release()
+	r := New(lenient{spec.New()}, new(Clock), 2, few)
+	_ = core.Open(workload.For(r.Manager(), 0)).Release()
 	if err := r.Err(); err == nil || !strings.Contains(err.Error(), "Release of a session returned <nil>, want the session has no guard") {
 		t.Errorf("got %v", err)
 	}

@@ -1,4 +1,4 @@
-package record
+package recorder
 
 import (
 	"bytes"
@@ -11,8 +11,6 @@ import (
 	"xidlab/core/spec"
 	"xidlab/harness/check/internal/history"
 	"xidlab/harness/internal/workload"
-	"xidlab/internal/pin"
-	"xidlab/variants/rwmutex"
 )
 
 var few = Limits{Ops: 1000, Xids: 1000}
@@ -42,8 +40,8 @@ func compare(t *testing.T, got, want string) {
 // TestEveryOperation: what one worker does to the specification, stamped by a
 // counter, is one text.
 func TestEveryOperation(t *testing.T) {
-	r := New(spec.New(), NewCounter(), 1, few)
-	w := r.Worker(0)
+	r := New(spec.New(), new(Clock), 2, few)
+	w := r.workers[0]
 	answers := func(err, want error) {
 		t.Helper()
 		if !errors.Is(err, want) {
@@ -139,8 +137,8 @@ func TestEveryOperation(t *testing.T) {
 // TestQuestions: what a snapshot answers while the operation that took it is at
 // hand stands there; later answers, and those about its owner, stand alone.
 func TestQuestions(t *testing.T) {
-	r := New(spec.New(), NewCounter(), 2, few)
-	w, other := r.Worker(0), r.Worker(1)
+	r := New(spec.New(), new(Clock), 3, few)
+	w, other := r.workers[0], r.workers[1]
 	a, b := w.Begin(), w.Begin()
 	answers := func(s core.Snapshot, x core.Xid, want bool) {
 		t.Helper()
@@ -199,8 +197,8 @@ func TestQuestions(t *testing.T) {
 // TestGuardOfAnother: a guard is released, and its snapshot asked, by a worker
 // that did not take it.
 func TestGuardOfAnother(t *testing.T) {
-	r := New(spec.New(), NewCounter(), 2, few)
-	w, other := r.Worker(0), r.Worker(1)
+	r := New(spec.New(), new(Clock), 3, few)
+	w, other := r.workers[0], r.workers[1]
 	a := w.Begin()
 	g := w.Retain(core.None)
 	if other.Release(core.Guard{}) || !other.Release(g) || g.Release() {
@@ -242,15 +240,15 @@ func (s strange) Commit(x core.Xid) error {
 // worker, and so is one that panicked.
 func TestNeverReturned(t *testing.T) {
 	m := strange{spec.New(), make(chan struct{}), make(chan struct{})}
-	r := New(m, NewCounter(), 2, few)
-	x := r.Worker(0).Begin()
+	r := New(m, new(Clock), 3, few)
+	x := r.workers[0].Begin()
 	var wg sync.WaitGroup
-	wg.Go(func() { _ = r.Worker(0).Commit(x) })
+	wg.Go(func() { _ = r.workers[0].Commit(x) })
 	<-m.enter
 	func() {
 		defer func() { _ = recover() }()
-		r.Worker(1).AllocateCommitted()
-		exhaust(r.Worker(1))
+		r.workers[1].AllocateCommitted()
+		exhaust(r.workers[1])
 	}()
 	compare(t, text(t, r.Take()), `
 	0 1 2 Begin() = 1
@@ -270,8 +268,8 @@ func exhaust(w *Worker) {
 
 // TestUnknownAnswers: what no history can hold is an error.
 func TestUnknownAnswers(t *testing.T) {
-	r := New(strange{Manager: spec.New()}, NewCounter(), 1, few)
-	_ = r.Worker(0).Commit(r.Worker(0).Begin())
+	r := New(strange{Manager: spec.New()}, new(Clock), 2, few)
+	_ = r.workers[0].Commit(r.workers[0].Begin())
 	if err := r.Err(); err == nil || !strings.Contains(err.Error(), "worker 0: Commit returned an error that the contract does not allow: it is Sunday") {
 		t.Errorf("got %v", err)
 	}
@@ -287,8 +285,8 @@ func TestBounds(t *testing.T) {
 	if got := limits.Bytes(3); got != 4*(500*64+100*8) {
 		t.Errorf("%d bytes", got)
 	}
-	r := New(calm{}, NewCounter(), 1, limits)
-	w := r.Worker(0)
+	r := New(calm{}, new(Clock), 2, limits)
+	w := r.workers[0]
 	if n := testing.AllocsPerRun(100, func() {
 		x := w.Begin()
 		_ = w.Commit(x)
@@ -351,7 +349,7 @@ func TestCapabilities(t *testing.T) {
 		{groupless{m, m, m, m, m, m, m, m}, true, false},
 		{struct{ core.Manager }{m}, false, false},
 	} {
-		r := New(c.m, NewCounter(), 2, few)
+		r := New(c.m, new(Clock), 3, few)
 		for _, given := range []core.Manager{r.Manager(), workload.For(r.Manager(), 1)} {
 			_, retain := given.(core.Retainer)
 			_, groups := given.(core.GroupCommitter)
@@ -367,59 +365,11 @@ func TestCapabilities(t *testing.T) {
 		if ops := r.Take().Ops; len(ops) != 2 || ops[0].Worker != 1 || ops[1].Worker != 2 {
 			t.Errorf("%T: recorded %v", c.m, ops)
 		}
-		if r.Worker(0).Recorded() != c.m {
+		if r.workers[0].Recorded() != c.m {
 			t.Error("another manager is recorded")
 		}
 	}
 	if _, ok := WorkerOf(m); ok {
 		t.Error("a manager is taken for a worker")
-	}
-}
-
-// TestThreads: workers at once, stamped by either clock, windows in between. The
-// race detector looks on.
-func TestThreads(t *testing.T) {
-	clocks := []*Clock{NewCounter()}
-	if tsc, err := NewTSC(pin.ReadTopology().Order(), pin.NewClock()); err == nil {
-		clocks = append(clocks, tsc)
-	}
-	for _, clock := range clocks {
-		const workers, windows, rounds = 4, 3, 200
-		r := New(rwmutex.New(), clock, workers, Limits{rounds * 8, rounds * 8})
-		for range windows {
-			var wg sync.WaitGroup
-			for i := range workers {
-				wg.Go(func() {
-					w := r.Worker(i)
-					for range rounds {
-						x := w.Begin()
-						g := w.Retain(x)
-						g.Includes(x)
-						g.Includes(1)
-						_ = w.Commit(x)
-						g.Release()
-					}
-					w.Pause()
-				})
-			}
-			wg.Wait()
-			h := r.Take()
-			if err := h.Validate(); err != nil {
-				t.Fatal(err)
-			}
-			kinds := map[history.Kind]int{}
-			for _, o := range h.Ops {
-				kinds[o.Kind]++
-				if o.Kind == history.Retain && len(o.Probes) == 0 && o.Other != 1 {
-					t.Fatalf("no answers: %v", o.String())
-				}
-			}
-			if n := workers * rounds; kinds[history.Begin] != n || kinds[history.Release] != n || kinds[history.Lookup] < n {
-				t.Fatalf("%s: recorded %v", clock.Name(), kinds)
-			}
-			if (h.Clock == history.Nanoseconds) != (clock.ticks != nil) || (h.Skew > 0) != (clock.ticks != nil) {
-				t.Errorf("header %+v", h.Header)
-			}
-		}
 	}
 }

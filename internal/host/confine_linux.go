@@ -1,4 +1,4 @@
-package limits
+package host
 
 import (
 	"errors"
@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Confine restricts all present and future threads of this process to the CPUs. No thread may be pinned meanwhile.
-func Confine(cpus []int) (undo func(), err error) {
+// confine restricts all present and future threads of this process to the CPUs. No thread may be pinned meanwhile.
+func confine(cpus []int) (undo func(), err error) {
 	before := Allowed()
 	undo = func() { _ = setAffinity(before) } // after an error, the process only stays confined
 	if err := setAffinity(cpus); err != nil {

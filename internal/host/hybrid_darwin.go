@@ -1,4 +1,4 @@
-package limits
+package host
 
 import (
 	"golang.org/x/sys/unix"

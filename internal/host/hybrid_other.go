@@ -1,5 +1,5 @@
 //go:build !darwin
 
-package limits
+package host
 
 func fastCPUs() int { return 0 }

@@ -1,4 +1,4 @@
-package limits
+package host
 
 import (
 	"runtime"
@@ -32,11 +32,11 @@ func TestConfineReachesEveryThread(t *testing.T) {
 		}
 	}
 	all := Allowed()
-	if _, err := Confine(nil); err == nil {
+	if _, err := confine(nil); err == nil {
 		t.Error("no error without any CPU")
 	}
 	expect("after an error", all)
-	undo, err := Confine(all[len(all)-1:])
+	undo, err := confine(all[len(all)-1:])
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestConfineReachesEveryThread(t *testing.T) {
 	expect("afterwards", all)
 }
 
-// Each goroutine starts the next one, so the runtime creates threads while Confine lists them.
+// Each goroutine starts the next one, so the runtime creates threads while confine lists them.
 func TestConfineReachesThreadsThatAreStarting(t *testing.T) {
 	all := Allowed()
 	for round := range testsize.Pick(100, 2000) {
@@ -67,7 +67,7 @@ func TestConfineReachesThreadsThatAreStarting(t *testing.T) {
 		for range round % 500 { // varies how far they have got
 			runtime.Gosched()
 		}
-		undo, err := Confine(want)
+		undo, err := confine(want)
 		close(confined)
 		if threads.Wait(); err != nil {
 			t.Fatal(err)

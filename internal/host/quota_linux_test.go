@@ -1,4 +1,4 @@
-package cgroup
+package host
 
 import (
 	"strings"
@@ -40,7 +40,7 @@ func TestQuota(t *testing.T) {
 		for name, text := range files {
 			root[name] = &fstest.MapFile{Data: []byte(text + "\n")}
 		}
-		if got, known := Quota(root); got != c.want || known != c.known {
+		if got, known := cgroupQuota(root); got != c.want || known != c.known {
 			t.Errorf("%s: the quota is %v, %v; want %v, %v", c.name, got, known, c.want, c.known)
 		}
 	}

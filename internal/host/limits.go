@@ -1,5 +1,4 @@
-// Package limits reads what this process may use of the machine, and confines it to some CPUs.
-package limits
+package host
 
 import (
 	"fmt"
@@ -7,8 +6,6 @@ import (
 	"os"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
-
-	"xidlab/internal/cgroup"
 )
 
 // Limits are those that the list of CPUs does not show. The zero value has none.
@@ -19,10 +16,10 @@ type Limits struct {
 	FastCPUs int
 }
 
-// Read returns the limits of this process.
-func Read() Limits {
+// ReadLimits returns the limits of this process.
+func ReadLimits() Limits {
 	l := Limits{FastCPUs: fastCPUs()}
-	l.CPUs, _ = cgroup.Quota(os.DirFS("/"))
+	l.CPUs, _ = cgroupQuota(os.DirFS("/"))
 	if bytes, err := memlimit.FromCgroup(); err == nil { // an error means no limit, or no cgroups
 		l.Memory = int64(min(bytes, math.MaxInt64))
 	}

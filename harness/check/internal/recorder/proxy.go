@@ -1,20 +1,17 @@
-package record
+package recorder
 
-import (
-	"xidlab/core"
-	"xidlab/harness/internal/workload"
-)
+import "xidlab/core"
 
-// Manager returns the manager to start a [workload.Load] on. The load's own calls are
-// recorded as those of an extra worker, and each of its workers gets its own [Worker].
+// Manager returns the manager to start a workload on. The calls that the workload makes on it are recorded as those of
+// the last worker. Its method Worker gives each of the workload's workers another one.
 // The result implements the same interfaces as the recorded manager if that manager
 // has every capability, or all but group commit. Otherwise the result implements only
-// [core.Manager]; use [workload.Capability] to reach its capabilities. In both cases it is also
+// [core.Manager]; use workload.Capability to reach its capabilities. In both cases it is also
 // a [core.Opener], whose sessions are recorded.
-func (r *Recorder) Manager() workload.PerWorker {
+func (r *Recorder) Manager() core.Manager {
 	own := r.workers[len(r.workers)-1]
-	_, all := own.Recorded().(capable)
-	_, groups := own.Recorded().(core.GroupCommitter)
+	_, all := r.m.(capable)
+	_, groups := r.m.(core.GroupCommitter)
 	switch {
 	case all && groups:
 		return complete{own, r}
@@ -25,7 +22,7 @@ func (r *Recorder) Manager() workload.PerWorker {
 }
 
 // WorkerOf returns the Worker that records the calls to a manager. That manager must
-// be one that a [workload.Load] received for one of its workers.
+// be one that a workload received for one of its workers.
 func WorkerOf(m core.Manager) (*Worker, bool) {
 	if b, ok := m.(interface{ recording() *Worker }); ok {
 		return b.recording(), true
@@ -35,7 +32,7 @@ func WorkerOf(m core.Manager) (*Worker, bool) {
 
 func (w *Worker) recording() *Worker { return w }
 
-// Proxied implements [workload.Proxy].
+// Proxied implements workload.Proxy.
 func (w *Worker) Proxied() (manager, wrapper core.Manager) { return w.Recorded(), w }
 
 type (
@@ -57,7 +54,7 @@ type (
 	plain interface {
 		core.Manager
 		core.Opener
-		workload.Proxy
+		Proxied() (manager, wrapper core.Manager)
 		recording() *Worker
 	}
 	allButGroups interface {

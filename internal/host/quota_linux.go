@@ -1,5 +1,4 @@
-// Package cgroup reads the CPU quota of this process.
-package cgroup
+package host
 
 import (
 	"io/fs"
@@ -11,9 +10,9 @@ import (
 	"github.com/moby/sys/mountinfo"
 )
 
-// Quota returns the tightest limit of this process's cgroup and its ancestors, in CPUs, or 0 if there is none.
+// cgroupQuota returns the tightest limit of this process's cgroup and its ancestors, in CPUs, or 0 if there is none.
 // It reads versions 1 and 2 below the root of the file system. Unlike it, the Go runtime ignores the ancestors.
-func Quota(root fs.FS) (tightest float64, known bool) {
+func cgroupQuota(root fs.FS) (tightest float64, known bool) {
 	text := func(name string) string {
 		b, _ := fs.ReadFile(root, name) // a missing file sets no limit
 		return strings.TrimSpace(string(b))
