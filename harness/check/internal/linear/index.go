@@ -294,6 +294,7 @@ func (c *checker) unknown() {
 			c.neverHandedOut(x, u.strongest())
 		}
 	}
+	reserved := c.reservations()
 	nth := 0 // of the pending begins, in the order of their calls
 	for i, x := range xs {
 		t := txn{x: x, begin: none, finish: none, commit: none, abort: none, op: none, named: true}
@@ -312,6 +313,9 @@ func (c *checker) unknown() {
 					t.vague = true
 					call = min(call, c.ops[p[0]].Call)
 				}
+			}
+			if reserved.mayInclude(x) {
+				t.vague, t.given = true, true
 			}
 			t.finish = c.virtual(roleFinish, call)
 			t.commit = t.finish

@@ -282,7 +282,7 @@ func TestBounds(t *testing.T) {
 		t.Errorf("an operation takes %d bytes; the documentation says 64", BytesPerOp)
 	}
 	limits := Limits{Ops: 500, Xids: 100}
-	if got := limits.Bytes(3); got != 4*(500*64+100*8) {
+	if got := limits.Bytes(4); got != 4*(500*64+100*8) {
 		t.Errorf("%d bytes", got)
 	}
 	r := New(calm{}, new(Clock), 2, limits)
