@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"xidlab/core"
 	"xidlab/core/timestamp"
@@ -184,7 +185,9 @@ func TestFailureKeepsTheWarningsOfTheSuite(t *testing.T) {
 	cfg.steps.scale = func(context.Context, scale.Config) scale.Result {
 		return scale.Result{Violation: "wrong", Failure: &calllog.Failure{Got: 2, Other: 1}}
 	}
-	cfg.says(t, exit.Failed, "FAIL: Discardable() returned 2", "WARNING the horizon stays behind")
+	synctest.Test(t, func(t *testing.T) { // the suite waits for the horizon
+		cfg.says(t, exit.Failed, "FAIL: Discardable() returned 2", "WARNING the horizon stays behind")
+	})
 }
 
 func TestFailureThatTheCallsDoNotShowKeepsItsText(t *testing.T) {

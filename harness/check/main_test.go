@@ -11,9 +11,12 @@ import (
 	"xidlab/harness/check/internal/stress"
 	"xidlab/internal/exit"
 	"xidlab/internal/inspect"
+	"xidlab/internal/test/testsize"
 	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 )
+
+func TestMain(m *testing.M) { testsize.Main(m) }
 
 // counted returns a config whose checks end by count. Only a user's variant gets the suite.
 func counted(t *testing.T, list ...variants.Variant) Config {

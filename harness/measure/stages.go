@@ -245,7 +245,7 @@ func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 func (s *stagedRun) sample(ctx context.Context, name string, planned *sample.Config, of []variants.Variant) (err error) {
 	cfg, show := *planned, s.Display
 	defer show.Clear()
-	cfg.Clock, cfg.WatchLoad = s.plan.workloads.Clock, s.watchLoad
+	cfg.Clock, cfg.Counted, cfg.WatchLoad = s.plan.workloads.Clock, s.Machine.Counted, s.watchLoad
 	cfg.Progress = func(at sample.Progress) { show.Samples(at.Done, at.Total, at.Left, at.Row) }
 	if cfg.Variants = slices.DeleteFunc(slices.Clone(of), s.unmeasurable(&cfg)); len(cfg.Variants) == 0 {
 		return nil

@@ -89,6 +89,7 @@ type Config struct {
 	ResponseSamples int
 
 	Clock    pin.Clock      // the clock that times the measurement windows and latencies
+	Counted  bool           // Clock counts steps, so a ballast would change no time, and there is none
 	Progress func(Progress) // may be nil; called before each sample
 	// WatchLoad, if not nil, returns a function that reports whether the machine has been busy since that call.
 	// Its answers become [measured.Slice.Busy].

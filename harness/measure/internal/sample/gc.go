@@ -39,7 +39,7 @@ func (g GC) apply(limits memoryLimits) (undo func()) {
 	case GCOff:
 		percent = -1
 	case GCBallast:
-		ballast = make([]byte, ballastBytes)
+		ballast = make([]byte, limits.ballast)
 	default:
 		percent, _ = strconv.Atoi(string(g)) // as ParseGC saw it
 	}
@@ -50,7 +50,7 @@ func (g GC) apply(limits memoryLimits) (undo func()) {
 		debug.SetMemoryLimit(limits.gcOff)
 	case GCBallast:
 		runtime.GC()
-		makeRoom(ballastBytes) // maps the pages of one GC cycle
+		makeRoom(limits.ballast) // maps the pages of one GC cycle
 		runtime.GC()
 	}
 	return func() {

@@ -57,6 +57,9 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 	}
 	m := &measurement{cfg: &cfg, rec: rec, groups: plan(&cfg), limits: readMemoryLimits(), restoreGC: func() {}}
 	defer func() { m.restoreGC() }()
+	if cfg.Counted {
+		m.limits.ballast = 0
+	}
 	if m.limits.tight() {
 		rec.Caveat(fmt.Sprintf("The heap was limited to %d MiB, so the Go GC ran more often; allow 1 GB.", m.limits.always>>20))
 	}

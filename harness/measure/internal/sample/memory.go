@@ -11,10 +11,11 @@ import (
 // garbageBytes is how far the heap may grow while the Go GC is off.
 const garbageBytes = 512 << 20
 
-// memoryLimits are soft limits for the Go runtime, in bytes.
+// memoryLimits are soft limits for the Go runtime, and the size of the ballast, in bytes.
 type memoryLimits struct {
-	always int64
-	gcOff  int64
+	always  int64
+	gcOff   int64
+	ballast int64
 }
 
 // readMemoryLimits considers GOMEMLIMIT, free memory, and the limits of this
@@ -37,7 +38,7 @@ func newMemoryLimits(cgroup memlimit.Provider, available uint64, goLimit, live i
 		available = min(available, limit)
 	}
 	always := min(int64(available/3*2), goLimit)
-	return memoryLimits{always, min(always, garbageBytes+4*live)}
+	return memoryLimits{always, min(always, garbageBytes+4*live), ballastBytes}
 }
 
 // tight reports whether the limit makes the GC run more often than [GCBallast] does.

@@ -28,14 +28,14 @@ func TestMemoryLimits(t *testing.T) {
 		"little is free":  {newMemoryLimits(memlimit.Limit(6000*mib), 300*mib, unset, 0), 200, 200, false},
 		"GOMEMLIMIT":      {newMemoryLimits(none, 30000*mib, 300*mib, 0), 300, 300, false},
 	} {
-		if want := (memoryLimits{c.always * mib, c.gcOff * mib}); c.got != want || c.got.tight() != c.tight {
+		if want := (memoryLimits{c.always * mib, c.gcOff * mib, ballastBytes}); c.got != want || c.got.tight() != c.tight {
 			t.Errorf("%s: %+v, tight %v; want %+v, %v", name, c.got, c.got.tight(), want, c.tight)
 		}
 	}
 }
 
 func TestEveryGCModeHasALimit(t *testing.T) {
-	before, limits := debug.SetMemoryLimit(-1), memoryLimits{always: 2 << 30, gcOff: 1 << 30}
+	before, limits := debug.SetMemoryLimit(-1), memoryLimits{2 << 30, 1 << 30, ballastBytes}
 	for gc, want := range map[GC]int64{GCOff: limits.gcOff, GCBallast: limits.always, "5000": limits.always} {
 		undo := gc.apply(limits)
 		during := debug.SetMemoryLimit(-1)
