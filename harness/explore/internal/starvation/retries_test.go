@@ -3,7 +3,6 @@
 package starvation
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -15,8 +14,6 @@ import (
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
-
-var update = flag.Bool("update", false, "rewrite the table of retries in docs/listings/retries.md")
 
 // TestRetries measures the retries of epoch, and compares them with the documented table.
 func TestRetries(t *testing.T) {
@@ -32,7 +29,7 @@ func TestRetries(t *testing.T) {
 	}
 	before, rest, found := strings.Cut(string(text), heading)
 	documented, after, _ := strings.Cut(rest, "\n\n")
-	if found && *update {
+	if found && *testfile.Update {
 		testfile.Write(t, file, before+heading+table+"\n\n"+after)
 	} else if documented != table {
 		t.Errorf("%s is out of date: run this test with -update to write\n%s%s", file, heading, table)
