@@ -32,6 +32,8 @@ func kept(open func() fullManager, use func(fullManager)) float64 {
 }
 
 // Long transactions take a snapshot for each statement, in turn with short ones that leave their records behind.
+//
+//ci:skip race -- It measures the heap of one goroutine.
 func TestLaterSnapshotsTakeNoMemory(t *testing.T) {
 	const statements = 10_000
 	eachFull(t, func(t *testing.T, open func() fullManager) {
@@ -55,6 +57,8 @@ func TestLaterSnapshotsTakeNoMemory(t *testing.T) {
 }
 
 // No horizon follows the burst, which would free its records anyway.
+//
+//ci:skip race -- It measures the heap of one goroutine.
 func TestBurstOfOwnersIsFreed(t *testing.T) {
 	const burst, calm = 10_000, 70_000 // commitcache looks at them when its cache is full
 	ends := map[string]func(fullManager, []core.Xid){
@@ -90,6 +94,8 @@ func TestBurstOfOwnersIsFreed(t *testing.T) {
 }
 
 // The last transactions of a burst hold the largest copies of the active set, and no call follows their commits.
+//
+//ci:skip race -- It measures the heap of one goroutine.
 func TestIdleManagerDropsTheCopiesOfOwners(t *testing.T) {
 	for _, name := range []string{"rwmutex", "procarray", "readview"} {
 		v, err := Find(name)

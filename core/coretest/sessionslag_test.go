@@ -61,6 +61,7 @@ func (e *retaining) Discardable() uint64 {
 	return low
 }
 
+//ci:skip race -- It runs one goroutine at a time.
 func TestDeclaredLagOfAnEngineIsAWarning(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

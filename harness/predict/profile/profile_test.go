@@ -1,5 +1,7 @@
 package profile
 
+//ci:skip-package race
+
 import (
 	"path/filepath"
 	"strings"

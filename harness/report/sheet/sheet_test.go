@@ -1,5 +1,7 @@
 package sheet
 
+//ci:skip-package race
+
 import (
 	"bytes"
 	"encoding/csv"

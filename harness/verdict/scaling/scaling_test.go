@@ -1,5 +1,7 @@
 package scaling
 
+//ci:skip-package race
+
 import (
 	"strconv"
 	"strings"

@@ -1,5 +1,7 @@
 package mutant
 
+//ci:skip-package race
+
 import "testing"
 
 func TestLayersAreNamed(t *testing.T) {

@@ -1,5 +1,7 @@
 package experiment
 
+//ci:skip-package race
+
 import (
 	"testing"
 
