@@ -311,6 +311,19 @@ func TestRefusedReadIsNotCounted(t *testing.T) {
 	}
 }
 
+func TestRefusedScanIsNotCounted(t *testing.T) {
+	for _, collapses := range []bool{true, false} {
+		r, err := scan().Start(alwaysTooOld{Full: spectest.New(), collapses: collapses}, 1, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w := r.Worker(0).(*mixWorker)
+		if rows := w.Step(nil); (w.err == nil) != collapses || collapses && rows != 0 {
+			t.Errorf("collapses %v: %d rows, %v", collapses, rows, w.err)
+		}
+	}
+}
+
 // A bareProxy wraps no optional interface.
 type bareProxy struct{ core.Manager }
 

@@ -111,7 +111,7 @@ func (w *mixWorker) read(snap *core.Snapshot, s *Sampler) {
 func (w *mixWorker) readFresh(m core.Manager, s *Sampler, n int) (done int) {
 	defer func() {
 		if p := recover(); p != nil {
-			if err, ok := p.(error); !ok || !errors.Is(err, core.ErrTooOld) || !w.run.collapses() {
+			if err, ok := p.(error); !ok || !w.run.mayRefuse(err) {
 				panic(p)
 			}
 		}
@@ -123,14 +123,17 @@ func (w *mixWorker) readFresh(m core.Manager, s *Sampler, n int) (done int) {
 	return done
 }
 
-// collapses asks the manager behind a proxy, whose wrapper has only the methods that it records.
-func (r *mixRun) collapses() bool { return core.Collapses(unwrapped(r.m)) }
+// mayRefuse reports whether an unguarded snapshot may answer with err. It asks the manager behind a proxy, whose
+// wrapper has only the methods that it records.
+func (r *mixRun) mayRefuse(err error) bool {
+	return errors.Is(err, core.ErrTooOld) && core.Collapses(unwrapped(r.m))
+}
 
 // contradicts reports whether an unguarded snapshot answers other than want. Like [mixWorker.readFresh], it accepts
 // ErrTooOld from a manager that compacts its log.
 func (w *mixWorker) contradicts(snap core.Snapshot, x core.Xid, want bool) bool {
 	got, err := snap.Lookup(x)
-	if err != nil && (!errors.Is(err, core.ErrTooOld) || !w.run.collapses()) {
+	if err != nil && !w.run.mayRefuse(err) {
 		panic(err) // as Includes does
 	}
 	return err == nil && got != want

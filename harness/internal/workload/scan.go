@@ -50,13 +50,16 @@ func visibleEach(s core.Snapshot, rows []core.Version, visible []bool) error {
 	return nil
 }
 
-// scan takes a snapshot, checks the next pages and verifies every answer.
+// scan takes a snapshot, checks the next pages and verifies every answer. It returns the rows that it has checked,
+// which are fewer if the snapshot becomes too old; see [mixWorker.readFresh].
 func (w *mixWorker) scan(c *calls, check pageCheck) (rows int) {
 	t, snap := w.table, c.m.Snapshot(core.None)
 	for range pagesPerScan {
 		p := &t.pages[w.at&uint(len(t.pages)-1)]
 		w.at++
-		if err := check(snap, p.rows[:], t.visible[:]); err != nil {
+		if err := check(snap, p.rows[:], t.visible[:]); err != nil && w.run.mayRefuse(err) {
+			return rows
+		} else if err != nil {
 			w.broken("visibility of rows finished before the run: %w", err)
 		} else if t.visible != p.want {
 			i := 0
@@ -65,8 +68,9 @@ func (w *mixWorker) scan(c *calls, check pageCheck) (rows int) {
 			}
 			w.broken("row with xmin %d and xmax %d: visible is %v, want %v", p.rows[i].Xmin, p.rows[i].Xmax, t.visible[i], p.want[i])
 		}
+		rows += pageRows
 	}
-	return pagesPerScan * pageRows
+	return rows
 }
 
 func scan() *Mix {
