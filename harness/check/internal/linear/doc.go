@@ -66,8 +66,8 @@
 //   - ObserveCommitted: a replayed xid and its gap count as committed from an instant
 //     after the first call that can have covered it. If a call certainly moved the
 //     bound, no higher xid is allocated until a Begin, an AllocateCommitted or a
-//     higher ObserveCommitted is called. In an ordered manager, that instant is the one at
-//     which the bound passes the xid, unless an AllocateCommitted can have reserved it.
+//     higher ObserveCommitted is called. In an ordered manager, a replayed xid commits when
+//     the bound passes it, unless an AllocateCommitted can have reserved it.
 //   - ErrTooOld is accepted if a transaction may have finished or been pruned since
 //     the snapshot, and no guard taken with the snapshot is live. After a prune,
 //     RetainSnapshot may return it for a guard of Retain too. In an unordered manager,

@@ -294,7 +294,10 @@ func (c *checker) unknown() {
 			c.neverHandedOut(x, u.strongest())
 		}
 	}
-	reserved := c.reservations()
+	var reserved reservations // an unordered manager can have reserved any xid
+	if c.h.Ordered {
+		reserved = c.reservations()
+	}
 	nth := 0 // of the pending begins, in the order of their calls
 	for i, x := range xs {
 		t := txn{x: x, begin: none, finish: none, commit: none, abort: none, op: none, named: true}

@@ -18,7 +18,7 @@ type reservations struct {
 	bounds  []timed  // by bound: the latest call that saw it, or a lower one
 	replays []timed  // by xid, descending: the earliest return of a replay of it, or of a higher one
 	calls   []period // the calls of AllocateCommitted in their order, each with the latest return so far
-	past    core.Xid
+	past    core.Xid // the highest that the bound can have been at the start of the window
 }
 
 type (

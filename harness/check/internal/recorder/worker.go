@@ -46,13 +46,7 @@ type Worker struct {
 
 var _ interface {
 	core.Manager
-	core.CommittedAllocator
-	core.Retainer
-	core.Pinner
-	core.Pruner
-	core.Recoverer
-	core.Checkpointer
-	core.KeyReserver
+	capable
 	core.GroupCommitter
 	core.Opener
 } = (*Worker)(nil)
