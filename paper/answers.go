@@ -73,7 +73,7 @@ func (c *cells) worstLoss() string {
 	if f.Unreliable || file.run.Busy {
 		mark, c.doubt = "†", true
 	}
-	return fmt.Sprintf("Among the cases of `xbench run` with [equal work](docs/scorecard.md#the-verdict), "+
+	return fmt.Sprintf("Among the cases of the whole contest with [equal work](docs/scorecard.md#the-verdict), "+
 		"the worst case of `epoch` is %.2f×%s (%.2f to %.2f) the throughput of %s, on %s with %s.",
 		f.Median, mark, f.Lo, f.Hi, format.Code(f.Over), format.Code(f.Cases[0].FullName()),
 		format.Plural(f.Cases[0].Threads, "thread"))

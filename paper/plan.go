@@ -36,9 +36,9 @@ const partVariants = "epoch,epoch/padding=false,epoch/block=1,epoch/block=8,epoc
 // plan lists them in the order in which -measure takes them.
 var plan = []step{
 	{name: "main", usual: 4 * time.Minute, about: "every variant and workload, pinned, Go GC on, with internal counters",
-		args: []string{"run", "-explain", "-pinned=true", "-gc=ballast", "-slices=40", "-duration=4m", "-endure=0", "-store=false"}},
-	{name: "scorecard", usual: 4 * time.Minute, about: "the default run, with every stage",
-		args: []string{"run"}},
+		args: []string{"run", "-variant=all", "-workload=all", "-explain", "-pinned=true", "-gc=ballast", "-slices=40", "-duration=4m", "-endure=0", "-store=false"}},
+	{name: "scorecard", usual: 4 * time.Minute, about: "the whole contest, with every stage",
+		args: []string{"run", "-variant=all", "-workload=all"}},
 	{name: "locks", usual: 4 * time.Minute, mutexes: true,
 		about: "the store on the designs with a reader-writer lock, " +
 			"and on copies with a plain mutex that exist during go run ./paper -measure",
@@ -51,7 +51,7 @@ var plan = []step{
 		args: []string{"run", "-workload=ycsb-a/hold=3s", "-variant=rwmutex,commitcache,epoch,osic,hekaton",
 			"-threads=2", "-slices=15"}},
 	{name: "length", usual: 4 * time.Minute, about: "the store with short and long transactions",
-		args: []string{"run", "-workload=" + lengthLoads, "-threads=2", "-gc=ballast", "-slices=25", "-duration=4m"}},
+		args: []string{"run", "-variant=all", "-workload=" + lengthLoads, "-threads=2", "-gc=ballast", "-slices=25", "-duration=4m"}},
 	{name: "durable", usual: 3 * time.Minute, about: "the store with a wait for the log before each commit",
 		args: []string{"run", "-workload=ycsb-a/skew=0.5,ycsb-a/skew=0.5/flush=100us,ycsb-a/skew=0.5/flush=1ms",
 			"-variant=rwmutex,epoch,hekaton", "-threads=16,256", "-gc=ballast", "-slices=31", "-duration=3m"}},
@@ -68,7 +68,7 @@ var plan = []step{
 			"-workload=ycsb-a/reads=50,ycsb-a/reads=80,ycsb-a/reads=95",
 			"-threads=2", "-duration=35s"}},
 	{name: "endurance", usual: 5 * time.Minute, about: "long runs on one manager",
-		args: []string{"run", "-workload=txn", "-goroutines=64", "-endure=30s", "-duration=5s"}},
+		args: []string{"run", "-variant=all", "-workload=txn", "-goroutines=64", "-endure=30s", "-duration=5s"}},
 	{name: "thousand", usual: 3 * time.Minute, about: "long runs with a thousand goroutines",
 		args: []string{"run", "-workload=session-txn", "-variant=rwmutex,epoch,hekaton", "-goroutines=1000", "-endure=1m", "-duration=5s"}},
 	{name: "costs", usual: 150 * time.Second, about: "cost per operation against its performance target",
@@ -76,12 +76,12 @@ var plan = []step{
 	{name: "gc", usual: time.Minute, about: "transactions with snapshots, Go GC off and on",
 		args: []string{"run", "-workload=txn-snapshot", "-variant=rwmutex,sharded,epoch", "-pinned=true", "-gc=off,ballast", "-slices=15", "-duration=1m"}},
 	{name: "rate", usual: 40 * time.Second, about: "response times at fixed request rates",
-		args: []string{"run", "-workload=txn", "-pinned=true", "-gc=ballast", "-rate=200k,2M", "-duration=40s"}},
+		args: []string{"run", "-variant=all", "-workload=txn", "-pinned=true", "-gc=ballast", "-rate=200k,2M", "-duration=40s"}},
 	{name: "ssi", usual: time.Minute, about: "the MVCC store at each isolation level, and SSI tracking alone",
-		args: []string{"run", "-workload=ssi,serializable", "-pinned=true", "-gc=ballast", "-slices=15", "-duration=1m"}},
+		args: []string{"run", "-variant=all", "-workload=ssi,serializable", "-pinned=true", "-gc=ballast", "-slices=15", "-duration=1m"}},
 	{name: "rivals", usual: 5 * time.Minute, goTest: true, about: "epoch against the fastest designs and an unsafe manager",
 		args: []string{"test", "./harness/internal/oltp", "-run=-", "-bench=Rivals", "-benchtime=61x", "-timeout=30m",
-			"-rivals=epoch,hekaton,osic,pipeline,free"}},
+			"-rivals=epoch,hekaton,osic,pipeline,floor"}},
 	{name: "trace", usual: time.Minute, goTest: true, about: "epoch against the fastest designs on the reduced trace",
 		args: []string{"test", "./harness/internal/oltp", "-run=-", "-bench=Trace|Calls", "-benchtime=61x",
 			"-rivals=epoch,hekaton,osic"}},
@@ -138,7 +138,7 @@ func (s *step) command(folder string) []string {
 
 // lengths are the flags that change how much is measured, or where it is written,
 // not what.
-var lengths = []string{"o", "save", "duration", "quick", "slices", "budget", "seed", "processes", "resume", "runs", "slowed", "cost-runs", "dir", "endure", "store"}
+var lengths = []string{"o", "save", "duration", "quick", "slices", "budget", "seed", "processes", "resume", "runs", "slowed", "cost-runs", "dir", "endure", "store", "rivals"}
 
 // booleans are the flags of xbench that take no value of their own.
 var booleans = []string{"explain", "costs", "quick", "isolation", "full", "json", "list", "self-test", "progress", "mistakes", "validate", "store", "check"}
@@ -179,7 +179,7 @@ func flagsOf(args []string) map[string]string {
 		case len(args) > 0:
 			value, args = args[0], args[1:]
 		}
-		if !slices.Contains(lengths, name) {
+		if !slices.Contains(lengths, name) && value != "all" { // up to 0.9.0, a run had all without a flag
 			flags[name] = value
 		}
 	}
@@ -194,6 +194,13 @@ func shown(command []string) string {
 		build = "go "
 	} else if s != nil && s.sim {
 		build = "go run -tags sim ./cmd/xbench "
+	}
+	if s := match(command); s != nil {
+		for _, arg := range s.args {
+			if strings.HasSuffix(arg, "=all") && !slices.Contains(command, arg) {
+				command = append(slices.Clip(command), arg)
+			}
+		}
 	}
 	return build + format.Command(command[min(1, len(command)):])
 }

@@ -15,7 +15,7 @@ import (
 var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|sessions|store VARIANT [over=VARIANT] [in=scorecard]: over the baseline or a variant", (*engine).score},
 	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
-	"curve":   {"curve work=VALUE VARIANT [interval]: speed-up in the curve over work of the default run", (*engine).curve},
+	"curve":   {"curve work=VALUE VARIANT [interval]: speed-up in the curve over work of the whole contest", (*engine).curve},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 

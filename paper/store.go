@@ -128,7 +128,7 @@ func openResult(at string) (*file, error) {
 func baseOf(file string) string { return strings.TrimSuffix(strings.TrimSuffix(file, ".gz"), ".json") }
 
 func isPicture(file string) bool {
-	return slices.Contains([]string{".svg", ".png", ".html"}, path.Ext(file))
+	return slices.Contains([]string{".svg", ".png", ".pdf", ".html"}, path.Ext(file))
 }
 
 // writeBench writes every run into dir in the Go benchmark format, and names the files on stdout.

@@ -1,6 +1,6 @@
 // Command xbench measures and compares the snapshot managers of the laboratory.
 //
-//	xbench run            every variant and workload, in a few minutes
+//	xbench run            one lock, shards and epochs, in under a minute
 //	xbench run -quick     a short, less precise run
 //	xbench help           everything else
 package main

@@ -3,58 +3,104 @@ package measure
 import (
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
+	"sync"
 	"testing"
-
 	"time"
 
-	"xidlab/harness/internal/summary"
-	"xidlab/internal/evidence"
+	"xidlab/core"
+	"xidlab/harness/internal/oltp/cpuwork"
+	"xidlab/harness/measure/workloads"
+	"xidlab/harness/verdict"
 	"xidlab/internal/host"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 	"xidlab/variants"
+	"xidlab/variants/epoch"
 )
 
-// BenchmarkAA is a default run in which all five variants are the same design, so
+// BenchmarkAA is a run of the usual microbenchmarks in which all five variants are the same design, so
 // every true speed-up is 1. Run it on an idle machine, with -benchtime 1x.
 func BenchmarkAA(b *testing.B) {
 	for _, design := range []string{"rwmutex", "epoch"} {
 		b.Run(design, func(b *testing.B) {
 			s := runCopies(b, design)
 			var intervals, covered, ranked float64
+			var widths []float64
 			for _, p := range s.Panels {
-				for _, c := range append(p.Cases, p.Overall) {
-					if slices.ContainsFunc(c.Cells, func(cell summary.Cell) bool { return cell.Fastest }) {
+				for _, c := range append(p.Cases, p.Mean) {
+					if slices.ContainsFunc(c.Cells, func(cell verdict.Cell) bool { return cell.Fastest }) {
 						ranked++
 					}
 					for _, cell := range c.Cells[1:] {
-						intervals++
+						intervals, widths = intervals+1, append(widths, cell.Speedup.Spread())
 						if cell.Speedup.Lo <= 1 && cell.Speedup.Hi >= 1 {
 							covered++
 						}
 					}
 				}
 			}
-			width, _ := s.HalfWidth()
 			b.ReportMetric(intervals, "intervals")
 			b.ReportMetric(covered, "covering")
 			b.ReportMetric(ranked, "false-winners")
-			b.ReportMetric(100*width, "half-width-%")
+			b.ReportMetric(100*stats.Summarize(widths).Median, "half-width-%")
 		})
 	}
 }
 
-func runCopies(b *testing.B, design string) *summary.Summary {
-	c := Config{Endure: new(time.Duration), Store: new(false), Dir: b.TempDir(), Seed: rand.Uint64(),
-		Machine: host.Real(), Display: new(transcript), Judge: func(r *measured.Run, _ string) *measured.Run { return r }}
+func runCopies(b *testing.B, design string) *verdict.Matrix {
+	c := Config{Workloads: workloads.Names(func(e workloads.Entry) bool {
+		return e.Kind == measured.KindCalls && !e.IsOperation() && e.Refusal(workloads.Run) == ""
+	})}
 	v := variants.All[slices.IndexFunc(variants.All, func(v variants.Variant) bool { return v.Name == design })]
 	for i := range 5 {
 		v.Name = fmt.Sprint("copy", i)
-		c.Variants, c.Designs = append(c.Variants, v), append(c.Designs, evidence.Design{Variant: v.Name})
+		c.Variants = append(c.Variants, v)
 	}
+	return verdict.NewMatrix(runWith(b, c))
+}
+
+// delayed is epoch with a known delay in each commit. Embedding costs it its sessions and its CSN hints.
+type delayed struct {
+	*epoch.Manager
+	rounds int
+	turn   *sync.Mutex // if not nil, the delays take turns
+}
+
+func (m delayed) Commit(x core.Xid) error {
+	if m.turn != nil {
+		m.turn.Lock()
+		defer m.turn.Unlock()
+	}
+	runtime.KeepAlive(cpuwork.Compute(uint64(x), m.rounds))
+	return m.Manager.Commit(x)
+}
+
+// BenchmarkSplit reports how much of a known delay the split finds, in ns. It should give 2 µs of computing to the
+// manager. Under one lock, 50 µs on two CPUs should add as much waiting. Run it on an idle machine, with -benchtime 1x.
+func BenchmarkSplit(b *testing.B) {
+	c := Config{Workloads: []string{"txn"}, Store: new(true), Duration: new(time.Minute), Threads: []int{2}}
+	add := func(name string, delay time.Duration, turn *sync.Mutex) {
+		rounds := int(delay.Seconds() * cpuwork.RoundsPerSecond())
+		c.Variants = append(c.Variants, variants.Variant{Name: name, New: func() core.Manager { return delayed{epoch.New(), rounds, turn} }})
+	}
+	add("plain", 0, nil)
+	add("computes", 2*time.Microsecond, nil)
+	add("queues", 50*time.Microsecond, new(sync.Mutex))
+	lines := verdict.Decide(runWith(b, c)).Lines
+	for _, l := range lines[1:] {
+		b.ReportMetric(l.Split.Manager-lines[0].Split.Manager, l.Variant+"-manager-ns")
+		b.ReportMetric(l.Split.Waiting-lines[0].Split.Waiting, l.Variant+"-waiting-ns")
+	}
+}
+
+func runWith(b *testing.B, c Config) *measured.Run {
+	c.Dir, c.Seed, c.Machine, c.Display = b.TempDir(), rand.Uint64(), host.Real(), new(transcript)
+	c.Judge = func(r *measured.Run, _ string) *measured.Run { return r }
 	r, err := Run(b.Context(), c)
 	if err != nil {
 		b.Fatal(err)
 	}
-	return summary.New(r.File.Run())
+	return r.File.Run()
 }

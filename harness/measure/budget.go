@@ -1,148 +1,111 @@
 package measure
 
 import (
-	"slices"
+	"math"
 	"time"
 
 	"xidlab/harness/measure/internal/sample"
-	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
-	"xidlab/internal/stats"
 	"xidlab/variants"
 )
 
-// The final is planned for so many variants and rounds.
-const usualFinalists, finalRounds = 5, 24
+const (
+	// defaultRun is the time for all stages of a default run. The rest of a minute is for the slides, and for a machine
+	// that is slower than planned.
+	defaultRun = 52 * time.Second
 
-// budgetWorkloads weighs the workloads, and gives them the time of all samples. full says that the user has not
-// selected any.
-func (p *plan) budgetWorkloads(c *Config, full bool) {
-	cfg := p.workloads
-	var only []variants.Variant
-	if full {
-		if c.Threads == nil {
-			planCurve(cfg)
-		}
-		only = slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
-			return !inspect.SessionsOnly(v)
-		})
-		favourScorecard(cfg, only, c.Quick)
+	// The rounds of a full run, if there is time. With 20 in the store, its ratios repeat within about 5 %.
+	storeRounds, otherRounds, quickRounds = 20, 10, 7
+	aloneRounds                           = 40 // of a microbenchmark for a slide, whose samples are short
+)
+
+// budget gives each stage its time. A stage gets what its fewest samples need, and the rest in proportion to what more
+// it could use.
+func (p *plan) budget(c *Config) {
+	var least, wanted, total time.Duration
+	spare := make([]time.Duration, len(p.stages))
+	for i, st := range p.stages {
+		want := p.wanted(c, st)
+		st.Budget = sample.LeastBudget(*st.Config)
+		spare[i] = max(want-st.Budget, 1)
+		least, wanted, total = least+st.Budget, wanted+st.Budget+spare[i], total+want
 	}
-	if c.Duration != nil {
-		return
+	if c.brief() && c.Omitted > 0 && !c.Quick {
+		total = min(total, defaultRun-p.beforeSamples(p.variants, p.variants, runCheck, endurance))
 	}
-	cfg.Budget = defaultDuration(c, cfg)
-	if !c.Quick && len(p.variants) > len(variants.All) { // the run stays within five minutes
-		further := min(len(only), len(variants.SessionsOnly))
-		if len(cfg.CPUs) <= 2 { // such a run has room for two of them
-			further = max(further-2, 0)
+	total = or(c.Duration, total)
+	for i, st := range p.stages {
+		extra := float64(total-least) * float64(spare[i]) / float64(wanted-least)
+		if total < least { // each stage will exceed its share
+			extra = float64(total-least) * float64(st.Budget) / float64(least)
 		}
-		cfg.Budget -= time.Duration(further) * (runCheck + endurance)
+		st.Budget = max(st.Budget+time.Duration(math.Round(extra)), 1)
 	}
 }
 
-// budgetStore moves time from the workloads to the stages on the store.
-func (p *plan) budgetStore(c *Config) {
-	p.planStore(c)
-	p.addStoreCurve(c.Quick)
-	if p.final != nil {
-		p.planWork()
-	}
-}
-
-// defaultDuration is the budget of a run without -duration. It grows with the
-// number of thread counts, and shrinks when few rows are chosen.
-func defaultDuration(c *Config, cfg *sample.Config) time.Duration {
+// wanted returns the time of a stage in a run without -duration.
+func (p *plan) wanted(c *Config, st stage) time.Duration {
+	cfg, rounds := *st.Config, otherRounds
 	switch {
 	case c.Quick && c.Costs:
 		return quickCostsDuration
 	case c.Costs:
 		return costsDuration
-	case c.Quick && cfg.Weight != nil:
-		return quickFullDuration
+	case st.Config == p.workloads && !c.full():
+		return selectedDuration(c, cfg)
+	case st.Config == p.store && c.Quick:
+		rounds = quickRounds
+	case c.Quick:
+		rounds = 0
+	case st.Config == p.store:
+		rounds = storeRounds
+	case c.brief() && !onStore(cfg.Loads[0]):
+		rounds = aloneRounds
+	}
+	cfg.MinRounds = max(cfg.MinRounds, rounds)
+	return sample.LeastBudget(cfg)
+}
+
+// selectedDuration grows with the number of thread counts, and shrinks when few cases are chosen.
+func selectedDuration(c *Config, cfg sample.Config) time.Duration {
+	switch {
 	case c.Quick:
 		return quickDuration
 	case cfg.Paced:
 		return pacedDuration
 	}
 	further := max(len(cfg.Threads)-2, 0)
-	if cfg.Weight != nil && c.Threads == nil { // the counts of planCurve share the time of three
-		further = min(further, 1)
-	}
-	return min(usualDuration+time.Duration(further)*threadCountDuration, sample.FullBudget(*cfg)*5/4)
+	return min(usualDuration+time.Duration(further)*threadCountDuration, sample.FullBudget(cfg)*5/4)
 }
 
-// fitBudgets divides the time of a default run in the order of importance. The final gets its time first, and then
-// the store gets what its fewest samples need. The workloads get as many rounds as fit in the rest. The final gives up
-// to an eighth of its time if that makes six of them, and up to half if not even one fits.
-func (p *plan) fitBudgets() {
-	main, total := p.workloads, p.sampling()+time.Duration(len(p.variants))*fewerThreadsDuration
-	if p.final != nil {
-		p.final.Budget = min(p.final.Budget, p.finalTime(finalRounds))
-		p.reserved, main.Strict = p.final.Budget, true
+// beforeSamples returns the time for checking some variants, and for the endurance runs of some.
+func (p *plan) beforeSamples(checked, endured []variants.Variant, check, endurance time.Duration) (d time.Duration) {
+	for _, v := range checked {
+		d += checkBudget(v, check) + checkCommits*p.waits[v.Name]
 	}
-	if work := p.onStore[workStage]; work != nil && sample.LeastBudget(*main) > main.Budget {
-		work.Budget = leastForFinalists(*work)
+	for _, v := range endured {
+		d += endurance + enduranceCommits*p.waits[v.Name]
 	}
-	if p.store != nil {
-		p.store.Budget = max(p.store.Budget, sample.LeastBudget(*p.store))
-	}
-	main.Budget = max(total-(p.sampling()-main.Budget), 1)
-	lack := func() time.Duration { return sample.LeastBudget(*main) - main.Budget }
-	takeFromFinal := func(d time.Duration) { // if there is none, d is 0
-		if d > 0 {
-			p.reserved, p.final.Budget, main.Budget = p.reserved-d, p.reserved-d, main.Budget+d
-		}
-	}
-	for n := stats.Need(stats.DefaultConfidence); n > 0 && lack() > 0; n-- {
-		if main.MinRounds = n; n == stats.Need(stats.DefaultConfidence) && lack() <= p.reserved/8 {
-			takeFromFinal(lack())
-		}
-	}
-	takeFromFinal(min(lack(), p.reserved/2)) // only on the largest machines
+	return d
 }
 
-// finalTime returns how long so many rounds of the final are expected to take.
-func (p *plan) finalTime(rounds int) time.Duration {
-	cfg := *p.final
-	cfg.MinRounds = rounds
-	return leastForFinalists(cfg)
-}
-
-// leastForFinalists is [sample.LeastBudget] for a stage whose variants are not known yet.
-func leastForFinalists(cfg sample.Config) time.Duration {
-	cfg.Variants = cfg.Variants[:min(len(cfg.Variants), usualFinalists)]
-	return sample.LeastBudget(cfg)
-}
-
-// sampling adds up the budgets of the stages that take samples.
+// sampling adds up the budgets of the stages.
 func (p *plan) sampling() (d time.Duration) {
-	for _, cfg := range p.onStore {
-		d += cfg.Budget
+	for _, st := range p.stages {
+		d += st.Budget
 	}
-	return d + p.workloads.Budget
+	return d
 }
 
-// expected adds up the times of the stages. A stage exceeds its budget if its fewest samples take longer.
+// takes adds up the times of some stages. A stage exceeds its budget if its fewest samples take longer.
+func (p *plan) takes(stages []stage) (d time.Duration) {
+	for _, st := range stages {
+		d += max(st.Budget, sample.LeastBudget(*st.Config)+p.unbudgeted(st.Config))
+	}
+	return d
+}
+
+// expected returns the time of all that r lacks.
 func (p *plan) expected(r *measured.Run) time.Duration {
-	d := max(p.workloads.Budget, sample.LeastBudget(*p.workloads)+p.unbudgeted(p.workloads))
-	for _, cfg := range p.onStore {
-		if cfg == p.final {
-			final := *cfg
-			final.Variants = final.Variants[:min(len(final.Variants), usualFinalists)]
-			d += max(p.reserved, p.finalTime(stats.Need(stats.DefaultConfidence))+p.unbudgeted(&final))
-		} else if cfg == p.onStore[workStage] { // its budget is that of the finalists
-			d += cfg.Budget
-		} else {
-			d += max(cfg.Budget, sample.LeastBudget(*cfg)+p.unbudgeted(cfg))
-		}
-	}
-	d = max(d, p.sampling())
-	for _, v := range p.toEndure(r) {
-		d += p.endurance.Length + enduranceCommits*p.waits[v.Name]
-	}
-	for _, v := range p.toCheck(r) {
-		d += p.checkBudget(v) + checkCommits*p.waits[v.Name]
-	}
-	return max(d.Round(time.Second), time.Second)
+	return p.beforeSamples(p.toCheck(r), p.toEndure(r), p.check, p.endurance.Length) + p.takes(p.stages)
 }

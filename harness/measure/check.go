@@ -7,7 +7,6 @@ import (
 
 	"xidlab/harness/check"
 	"xidlab/harness/internal/oltp"
-	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/variants"
 )
@@ -26,13 +25,13 @@ func (s *stagedRun) check(ctx context.Context) error {
 		return err
 	}
 	show := s.Display
-	show.Stage("check: " + format.Plural(len(pending), "variant"))
 	cfg.Out, cfg.KeepSuite, cfg.ScaleWorkers = show, true, s.plan.mostWorkers()
-	for i, v := range pending {
-		cfg.Variants, cfg.Budget = []variants.Variant{v}, s.plan.checkBudget(v)
-		cfg.Progress = show.Part(i, len(pending), cfg.Budget)
+	for _, v := range pending {
+		cfg.Variants, cfg.Budget = []variants.Variant{v}, checkBudget(v, s.plan.check)
+		part := s.part("check of "+v.Name, cfg.Budget)
+		cfg.Progress = func(done float64, _ string) { part(done) }
 		r, err := s.Check(ctx, cfg)
-		if show.Clear(); r != nil {
+		if r != nil {
 			s.enter(r, err)
 		}
 		if err := cmp.Or(s.rec.Save(), err); err != nil {

@@ -19,18 +19,16 @@ import (
 )
 
 const (
-	// What the samples may take. The check, the endurance runs and the plots come on top.
+	// What the samples of selected workloads may take. The check, the endurance runs and the plots come on top.
 	usualDuration       = 150 * time.Second
 	threadCountDuration = 70 * time.Second // for each beyond two
 	pacedDuration       = 100 * time.Second
 	quickDuration       = 8 * time.Second
-	quickFullDuration   = 18 * time.Second
 
 	// For each variant.
 	runCheck, quickRunCheck   = time.Second, 250 * time.Millisecond
 	outsideRunCheck           = 3 * time.Second // go test does not cover a user's variant
 	endurance, quickEndurance = 4500 * time.Millisecond, 750 * time.Millisecond
-	fewerThreadsDuration      = 500 * time.Millisecond // in a default run, for six samples at every thread count
 
 	mostGoroutines = 1024 * goroutinesPerCPU
 	mostMemoryCap  = 1 << 20 // MiB
@@ -41,9 +39,6 @@ const (
 
 	quickRows   = 25_000 // filling the store takes longer than a short sample
 	manyWorkers = check.StoreWorkers
-	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
-	traceWeight   = 3
-	sessionWeight = 2 // likewise, with two workloads
 
 	responseSamples = 9 // their interval leaves out the lowest and the highest
 )
@@ -77,12 +72,16 @@ func configure(c *Config) (p *plan, err error) {
 	case c.Rates != nil && (c.named() || !or(c.Store, true)):
 		cfg.ResponseSamples = responseSamples // otherwise the store has the response times of the verdict
 	}
+	if c.brief() {
+		names, cfg.Untimed = briefLoads(c.Variants), cfg.ResponseSamples == 0
+	}
 	if err == nil {
 		cfg.Loads, err = workloads.Loads(workloads.Run, names, c.Trace, pace)
 	}
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
+	shareSetups(cfg)
 	var caveats []string
 	if reduced := addReducedTraces(cfg, c.Variants); c.named() { // or else no trace decides
 		caveats = reduced
@@ -134,7 +133,7 @@ func configure(c *Config) (p *plan, err error) {
 // planStages completes cfg. A run that selects its workloads gets only the check, unless an option
 // asks for more.
 func planStages(c *Config, cfg *sample.Config, m machine, begun *measured.Run) (*plan, error) {
-	full := !c.named() && !c.Costs && !cfg.Paced
+	full := c.full()
 	p := &plan{variants: c.Variants, workloads: cfg, check: runCheck, machine: m, endurance: m.endurance(c, begun)}
 	if c.Quick {
 		p.check, p.endurance.Length = quickRunCheck, quickEndurance
@@ -150,12 +149,16 @@ func planStages(c *Config, cfg *sample.Config, m machine, begun *measured.Run) (
 	if err := cmp.Or(checkRanges(c, p.endurance.Goroutines), p.checkStages(c, store)); err != nil {
 		return nil, err
 	}
-	p.budgetWorkloads(c, full)
+	if full && c.Threads == nil {
+		cfg.Threads = curveThreads(cfg.Threads)
+	}
+	p.stages = []stage{{"workloads", cfg}}
+	if full {
+		p.planPadding()
+	}
 	if store {
-		p.budgetStore(c)
+		p.planStore(c)
 	}
-	if full && !c.Quick && c.Threads == nil && c.Slices == 0 && c.Duration == nil {
-		p.fitBudgets()
-	}
+	p.budget(c)
 	return p, nil
 }

@@ -1,23 +1,17 @@
 package measure
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"reflect"
-	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
-	"xidlab/harness/internal/workload"
-	"xidlab/harness/measure/internal/endure"
 	"xidlab/harness/measure/internal/sample"
 	"xidlab/internal/exit"
 	"xidlab/internal/host"
-	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/enginetest"
@@ -27,99 +21,6 @@ import (
 	"xidlab/variants/epoch"
 	"xidlab/variants/rwmutex"
 )
-
-// scheduled returns how long package sample expects cfg to take before its first sample. That
-// exceeds the budget if the fewest samples do not fit in it.
-func scheduled(t *testing.T, cfg sample.Config) (left time.Duration) {
-	t.Helper()
-	rec := recorderOf(t, measured.Run{})
-	cfg.Clock = twoCPUs.Clock()
-	cfg.Progress = func(at sample.Progress) {
-		left = at.Left
-		runtime.Goexit() // this machine may lack the CPUs for the sample
-	}
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		_, err := sample.Measure(t.Context(), cfg, rec)
-		t.Errorf("no sample was begun: %v", err)
-	})
-	wg.Wait()
-	return left
-}
-
-// Each built-in variant adds a check and an endurance run.
-func TestDefaultRunHasRoomForAllVariants(t *testing.T) {
-	for _, cpus := range []int{2, 64} {
-		c := configOf(t, hosttest.Machine(cpus, 1), "")
-		c.Variants = inspect.Own
-		plan := mustPlan(t, c)
-		if d := plan.expected(new(measured.Run)); d > 5*time.Minute || plan.onStore[workStage] == nil {
-			t.Errorf("%d CPUs: %d variants take %v, or lose the curve over work: shorten a stage in budget.go",
-				cpus, len(plan.variants), d)
-		}
-	}
-}
-
-// The budgets are those with which package sample tests its schedule, less the stages of the variants with only
-// sessions.
-func TestDefaultRunOnTopologies(t *testing.T) {
-	for _, c := range []struct {
-		cpus, siblings, goroutines int
-		threads                    []int
-		budget                     time.Duration
-	}{
-		{1, 1, 64, []int{1}, 150500 * time.Millisecond},
-		{2, 1, 64, []int{1, 2}, 150500 * time.Millisecond},
-		{4, 2, 128, []int{1, 2, 3, 4}, 209500 * time.Millisecond},
-		{8, 1, 256, []int{1, 2, 4, 8}, 209500 * time.Millisecond},
-		{16, 1, 512, []int{1, 2, 4, 8, 16}, 209500 * time.Millisecond},
-		{16, 2, 512, []int{1, 2, 4, 8, 16}, 209500 * time.Millisecond},
-		{12, 2, 384, []int{1, 2, 4, 8, 12}, 209500 * time.Millisecond},
-		{64, 2, 2048, []int{1, 2, 4, 16, 64}, 209500 * time.Millisecond},
-		{128, 2, 4096, []int{1, 4, 16, 64, 128}, 209500 * time.Millisecond},
-		{192, 1, 6144, []int{1, 4, 16, 64, 192}, 209500 * time.Millisecond},
-		{255, 1, 8160, []int{1, 4, 16, 64, 255}, 209500 * time.Millisecond}, // the store has two large counts
-		{256, 2, 8192, []int{1, 4, 16, 64, 256}, 209500 * time.Millisecond},
-	} {
-		t.Run(fmt.Sprintf("cpus=%d/siblings=%d", c.cpus, c.siblings), func(t *testing.T) {
-			plan := mustPlan(t, configOf(t, hosttest.Machine(c.cpus, c.siblings), ""))
-			cfg, samples := *plan.workloads, plan.reserved
-			rounds := cmp.Or(map[int]int{192: 20, 255: 14}[c.cpus], 21) // there, 256 workers nearly repeat each case
-			if need := plan.finalTime(rounds); plan.reserved < need {
-				t.Errorf("the final has %v, and needs %v for %d rounds of five variants", plan.reserved, need, rounds)
-			}
-			work := *plan.onStore[workStage]
-			work.Variants = work.Variants[:usualFinalists]
-			samples += max(scheduled(t, work), work.Budget)
-			for _, stage := range []sample.Config{cfg, *plan.onStore[storeStage], *plan.onStore[clientsStage]} {
-				stage.Variants = cfg.Variants
-				samples += max(scheduled(t, stage), stage.Budget)
-			}
-			if fewer := cfg.MinRounds > 0 && cfg.MinRounds < 6; fewer && c.cpus <= 64 || !cfg.Strict {
-				t.Errorf("the headline mode gets %d samples (at every thread count: %v)", cfg.MinRounds, cfg.Strict)
-			}
-			announced := plan.expected(&measured.Run{})
-			total := samples + time.Duration(len(plan.variants))*(runCheck+endurance)
-			if total >= 280*time.Second || total.Round(time.Second) != announced {
-				t.Errorf("the run takes %v and announces %v; want five minutes with the plots", total, announced)
-			}
-
-			cfg.Budget = plan.sampling()
-			modes := []sample.Mode{{Pinned: true, GC: sample.GCOff}, {GC: sample.GCOff}, {Pinned: true, GC: sample.GCBallast}}
-			if cfg.Budget > c.budget || cfg.Budget < min(c.budget, sample.FullBudget(cfg)) || !slices.Equal(cfg.Threads, c.threads) || !slices.Equal(cfg.Modes, modes) {
-				t.Errorf("budget %v, threads %v, modes %v", cfg.Budget, cfg.Threads, cfg.Modes)
-			}
-
-			e := plan.endurance
-			if e.Goroutines != c.goroutines || e.Cap != int64(c.goroutines)*(2<<20) {
-				t.Errorf("the endurance run has %d goroutines and a cap of %d MiB", e.Goroutines, e.Cap>>20)
-			}
-			if limit := endure.StallLimit(e.Goroutines, c.cpus); c.cpus > 1 && limit >= e.Length {
-				t.Errorf("a run of %v has no verdict with a stall limit of %v", e.Length, limit)
-			}
-		})
-	}
-}
 
 func TestFlagsOnABigMachine(t *testing.T) {
 	for args, want := range map[string]struct {
@@ -162,7 +63,7 @@ func TestStagesByFlags(t *testing.T) {
 		"-workload txn -endure 1m": {true, false, true, time.Minute},
 	} {
 		p := planOf(t, args)
-		if got := (stages{p.check > 0, p.onStore[storeStage] != nil, p.scorecard, p.endurance.Length}); got != want {
+		if got := (stages{p.check > 0, p.store != nil, p.scorecard, p.endurance.Length}); got != want {
 			t.Errorf("%q: %+v, want %+v", args, got, want)
 		}
 	}
@@ -216,17 +117,9 @@ func TestThreadsAndModes(t *testing.T) {
 }
 
 func TestEachWorkloadOnce(t *testing.T) {
-	for options, want := range map[string]int{"": len(workload.All()) + 1, "-workload txn,txn-snapshot,txn,pgbench-mixed": 6} {
+	for options, want := range map[string]int{"-workload txn,txn-snapshot,txn,pgbench-mixed": 6} {
 		if loads := planOf(t, "-variant rwmutex,epoch "+options).workloads.Loads; len(loads) != want {
 			t.Errorf("%q: %d workloads, want %d", options, len(loads), want)
-		}
-	}
-}
-
-func TestOwnMixHasNoFinal(t *testing.T) {
-	for name, want := range map[string]bool{"txn": true, "ycsb-a/reads=99": false, "ssi": false} {
-		if got := planOf(t, "-store -workload "+name).onStore[finalStage] != nil; got != want {
-			t.Errorf("%s: a final is planned: %v", name, got)
 		}
 	}
 }
@@ -234,22 +127,14 @@ func TestOwnMixHasNoFinal(t *testing.T) {
 func TestRunFactsByFlags(t *testing.T) {
 	const trace = "-trace ../trace/testdata/pgbench-mixed.trace"
 	for args, want := range map[string]measured.RunFacts{
-		"": {}, "-workload txn": {Named: true}, trace: {Named: true}, "-pace 1x": {Paced: true}, "-costs": {Costs: true},
-		"-variant epoch": {OwnVariants: true},
+		"": {Brief: true}, "-workload txn": {Named: true}, trace: {Named: true}, "-pace 1x": {Paced: true}, "-costs": {Costs: true},
+		"-variant epoch": {OwnVariants: true, Brief: true},
 	} {
 		p := planOf(t, args)
+		want.Plan = measured.Plan
 		want.Procs, want.MarksLoad, want.CountsLag, want.Duration = 2, true, true, max(p.sampling().Seconds(), 1)
 		if p.facts.Builds = nil; !reflect.DeepEqual(p.facts, want) {
 			t.Errorf("%q: %+v, want %+v", args, p.facts, want)
-		}
-	}
-}
-
-func TestADesignWithoutGuardsLeavesTheFinal(t *testing.T) {
-	for names, final := range map[string]bool{"rwmutex,epoch,bare": true, "rwmutex,bare": false} {
-		plan := planOf(t, "-variant "+names, bare)
-		if (plan.final != nil) != final || (plan.onStore[workStage] != nil) != final {
-			t.Errorf("%s: the stages are %v", names, plan.onStore)
 		}
 	}
 }
@@ -285,7 +170,7 @@ func TestSlowParametersAreAnnouncedOrRefused(t *testing.T) {
 		overruns          bool
 	}{
 		{10 * time.Millisecond, "pipe/flush=1ms,pipe/slots=1 -workload ycsb-a/workers=100", "2m4", true},
-		{10 * time.Millisecond, "rwmutex -workload ycsb-a/rows=10M", "2m5s", true},
+		{10 * time.Millisecond, "rwmutex -workload ycsb-a/rows=10M", "2m7s", true},
 		{20 * time.Millisecond, "pipe/slots=1 -workload ycsb-a", "1s", false},
 		{20 * time.Millisecond, "pipe/flush=1ms -workload ycsb-a", "shorten the wait", false},
 	} {
@@ -295,7 +180,7 @@ func TestSlowParametersAreAnnouncedOrRefused(t *testing.T) {
 			variants.Variant{Name: "pipe/flush=1ms", New: open}, variants.Variant{Name: "pipe/slots=1", New: open}))
 		if exit.Code(err) == exit.Usage {
 			testtext.Contains(t, err.Error(), c.expected)
-		} else if d := p.expected(new(measured.Run)); !strings.HasPrefix(d.String(), c.expected) ||
+		} else if d := p.expected(new(measured.Run)).Round(time.Second); !strings.HasPrefix(d.String(), c.expected) ||
 			strings.Contains(fmt.Sprint(p.notes), "far longer") != c.overruns {
 			t.Errorf("%+v: %v, with the notes %q", c, d, p.notes)
 		}

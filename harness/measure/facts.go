@@ -23,9 +23,9 @@ func runFacts(c *Config, p *plan, begun *measured.Run) measured.RunFacts {
 	facts := begun.Facts
 	if len(begun.Rows) == 0 {
 		facts = measured.RunFacts{
-			Named: c.named(), Paced: p.workloads.Paced, Costs: c.Costs, MarksLoad: true,
-			CountsLag: true, Duration: p.sampling().Seconds(), Swept: sweptKeys(p.workloads.Loads),
-			Procs: p.machine.procs, OwnVariants: c.OwnVariants,
+			Named: c.named(), Brief: c.brief(), Paced: p.workloads.Paced, Costs: c.Costs, MarksLoad: true,
+			CountsLag: true, Plan: measured.Plan, Duration: p.sampling().Seconds(), Swept: sweptKeys(p.workloads.Loads),
+			Procs: p.machine.procs, OwnVariants: c.OwnVariants, Omitted: c.Omitted,
 		}
 	}
 	if !slices.Contains(facts.Builds, build.ID()) {
@@ -38,7 +38,11 @@ func runFacts(c *Config, p *plan, begun *measured.Run) measured.RunFacts {
 func designsOf(known evidence.Designs, chosen []variants.Variant) evidence.Designs {
 	designs := slices.Clone(known)
 	for _, v := range chosen {
-		d := &designs[slices.IndexFunc(designs, func(d evidence.Design) bool { return d.Variant == v.Name })]
+		i := slices.IndexFunc(designs, func(d evidence.Design) bool { return d.Variant == v.Name })
+		if i < 0 {
+			i, designs = len(designs), append(designs, evidence.Design{Variant: v.Name, Summary: v.Summary})
+		}
+		d := &designs[i]
 		d.SessionsOnly = inspect.SessionsOnly(v)
 		family := cmp.Or(v.Family, parameter.Base(v.Name))
 		d.Facts = evidence.DesignFacts{Family: family, Lacks: lifecycle.Ask(v.New, missingFeatures)}

@@ -10,6 +10,7 @@ import (
 	"xidlab/harness/trace/replay"
 	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
+	"xidlab/internal/stats"
 	"xidlab/variants"
 )
 
@@ -60,53 +61,29 @@ type sharedSetup struct{ *workload.Mix }
 
 func (sharedSetup) Reusable() {}
 
-// favourScorecard adds the scorecard's further workloads, and gives its cases most of the samples.
-// It plans no time for the plain calls of the variants with only sessions.
-func favourScorecard(cfg *sample.Config, sessionsOnly []variants.Variant, quick bool) {
-	kinds := map[string]measured.Kind{}
-	for _, e := range workloads.All() {
-		if kinds[e.Name] = e.Kind; e.Name == workloads.OldRows {
-			cfg.HeadlineLoads = append(cfg.HeadlineLoads, sharedSetup{e.Load.(*workload.Mix)})
-		} else if e.Scorecard {
-			cfg.HeadlineLoads = append(cfg.HeadlineLoads, e.Load)
+func shareSetups(cfg *sample.Config) {
+	for i, l := range cfg.Loads {
+		if mix, ok := l.(*workload.Mix); ok && l.Name() == workloads.OldRows {
+			cfg.Loads[i] = sharedSetup{mix}
 		}
 	}
-	sessions := workloads.Names(workloads.Entry.ThroughSessions)
-	curves := workloads.Names(workloads.Entry.HasCurve)
-	most, last := slices.Max(cfg.Threads), len(cfg.Loads)-1
-	ranked := cfg.Loads[last].Name() // the trace, or its reduced form
-	reduced := ranked != workloads.BuiltinTrace
-	if reduced {
-		cfg.Loads, cfg.HeadlineLoads = cfg.Loads[:last], append(cfg.HeadlineLoads, cfg.Loads[last])
+}
+
+// briefLoads returns the microbenchmark of the slide on threads. A variant without guards gets one that it can run.
+func briefLoads(chosen []variants.Variant) []string {
+	if slices.ContainsFunc(chosen, func(v variants.Variant) bool { return !runsStore(v, 1) }) {
+		return []string{workloads.Guarded, "session-txn"}
 	}
-	cfg.Weight = func(load string, threads int) int {
-		switch {
-		case threads < most && len(cfg.Curve) > 0 && slices.Contains(curves, load):
-			return 1 // the other points are read against this one
-		case threads < most:
-			return 0
-		case load == ranked && !quick && reduced:
-			return traceWeight - 1 // the full trace has the rest
-		case load == ranked && !quick:
-			return traceWeight
-		case kinds[load] == measured.KindSessions && !quick:
-			return sessionWeight
+	return []string{workloads.Guarded}
+}
+
+// curveThreads thins the default thread counts, which are the powers of two and the highest count, to as many as a
+// scaling fit needs. It keeps the powers of four, so no step is over fourfold.
+func curveThreads(threads []int) []int {
+	for _, spare := range []int{8, 32, 128, 512, 2} { // the step from 1 to 2 shows the first contention, so 2 goes last
+		if len(threads) > stats.MinPoints && spare < slices.Max(threads) {
+			threads = slices.DeleteFunc(threads, func(n int) bool { return n == spare })
 		}
-		return 1
 	}
-	cfg.Wanted = func(variant, load string, threads int) bool {
-		if slices.Contains(cfg.Curve, threads) && !slices.Contains(curves, load) {
-			return false
-		}
-		if reduced && load == ranked {
-			return threads == most
-		}
-		if has(sessionsOnly, variant) && !slices.Contains(sessions, load) {
-			return false
-		}
-		return load != workloads.OldRows || threads == most || !quick && threads == cfg.Threads[0]
-	}
-	if quick {
-		cfg.MinRounds = 2
-	}
+	return threads
 }

@@ -6,7 +6,6 @@ import (
 	"flag"
 	"slices"
 
-	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -27,15 +26,11 @@ import (
 
 var twoCPUs = hosttest.Machine(2, 1)
 
-// A transcript is a display that keeps the notes and the titles.
+// A transcript is a display that keeps the notes.
 type transcript struct{ strings.Builder }
 
-func (d *transcript) Stage(title string)                    { fmt.Fprintln(d, title) }
-func (*transcript) Samples(int, int, time.Duration, string) {}
-func (*transcript) Part(int, int, time.Duration) func(float64, string) {
-	return func(float64, string) {}
-}
-func (*transcript) Clear() {}
+func (*transcript) Left(time.Duration, string) {}
+func (*transcript) Clear()                     {}
 
 func parsed[T any](into **T, parse func(string) (T, error)) func(string) error {
 	return func(text string) error {

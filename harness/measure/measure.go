@@ -1,6 +1,7 @@
 package measure
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"xidlab/harness/measure/internal/endure"
 	"xidlab/harness/measure/internal/fitness"
 	"xidlab/harness/measure/internal/sample"
+	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
 	"xidlab/internal/evidence"
 	"xidlab/internal/host"
@@ -26,6 +28,7 @@ import (
 type Config struct {
 	Variants    []variants.Variant
 	OwnVariants bool             // the user has selected them
+	Omitted     int              // the built-in variants that the default selection leaves out
 	Designs     evidence.Designs // describes at least the Variants
 	Baseline    string           // one of the Variants, or ""
 
@@ -63,10 +66,8 @@ type Config struct {
 // A Display shows how far a run has come. Notes and violations are written to it.
 type Display interface {
 	io.Writer
-	Stage(title string)
-	Samples(done, total int, left time.Duration, next string)
-	// Part returns the progress callback for part i of a stage with n parts, each of which has the budget.
-	Part(i, n int, budget time.Duration) func(done float64, what string)
+	// Left says how long the whole run will still take, and what it is doing.
+	Left(left time.Duration, doing string)
 	Clear()
 }
 
@@ -92,10 +93,10 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 // Defaults returns the Duration and the Rows of a full run. For their help, it also describes the defaults of the four
 // options that depend on others.
 func Defaults() (usual Config, duration, endure, goroutines, rows string) {
-	usual = Config{Duration: new(usualDuration), Rows: new(oltp.DefaultRows)}
-	return usual, fmt.Sprintf("about %v, plus %v per -threads entry after the second;\n\twith -quick %v, or %v for selected "+
-			"workloads;\n\twith -costs %v, with both %v, with -pace %v", usualDuration, threadCountDuration,
-			quickFullDuration, quickDuration, costsDuration, quickCostsDuration, pacedDuration),
+	usual = Config{Duration: new(time.Duration), Rows: new(oltp.DefaultRows)}
+	return usual, fmt.Sprintf("what keeps a default run within a minute, and more with -variant;\n\tup to %v for selected "+
+			"workloads, plus %v per -threads entry\n\tafter the second, or %v with -quick; with -costs %v, with both %v,\n\twith -pace %v",
+			usualDuration, threadCountDuration, quickDuration, costsDuration, quickCostsDuration, pacedDuration),
 		fmt.Sprintf("%v; with -quick %v", endurance, quickEndurance),
 		fmt.Sprintf("%d for each CPU, at least %d", goroutinesPerCPU, leastGoroutines),
 		fmt.Sprintf("%d; with -quick %d", oltp.DefaultRows, quickRows)
@@ -109,7 +110,17 @@ func Fitness(m host.Machine) fitness.Findings {
 }
 
 // named reports whether the user has selected the workloads.
-func (c *Config) named() bool { return c.Workloads != nil || c.Trace != "" }
+func (c *Config) named() bool {
+	return c.Workloads != nil && !slices.Equal(c.Workloads, []string{workloads.Every}) || c.Trace != ""
+}
+
+// full reports whether the run has all stages unless an option skips one.
+func (c *Config) full() bool {
+	return !c.named() && !c.Costs && cmp.Or(c.Pace, workloads.PaceMax) == workloads.PaceMax
+}
+
+// brief reports whether such a run has only the microbenchmarks of its slides.
+func (c *Config) brief() bool { return c.full() && c.Workloads == nil }
 
 // asks reports whether the user has asked for the mode with or without pinning.
 func (c *Config) asks(pinned bool) bool { return slices.Contains(c.Pinned, pinned) }

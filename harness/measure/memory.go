@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/core"
 	"xidlab/harness/internal/oltp"
-	"xidlab/internal/lifecycle"
 	"xidlab/variants"
 )
 
@@ -21,9 +19,7 @@ func (p *plan) largestTable() (largest *oltp.Load) {
 			largest = l
 		}
 	}
-	fills := func(v variants.Variant) bool {
-		return lifecycle.Ask(v.New, func(m core.Manager) bool { return oltp.Supports(m, 1) == nil })
-	}
+	fills := func(v variants.Variant) bool { return runsStore(v, 1) }
 	if largest == nil || !slices.ContainsFunc(p.variants, fills) {
 		return nil
 	}

@@ -13,7 +13,7 @@ func choosePinning(c *Config, cfg *sample.Config) (pinned []bool, notes []string
 	const unless = "; everything is measured unpinned unless you give -pinned=true"
 	auto, unpinned := c.Pinned == nil, []bool{false}
 	pinned = slices.DeleteFunc([]bool{true, false}, func(pins bool) bool {
-		return !auto && !c.asks(pins) || auto && !pins && (c.Quick || c.Costs)
+		return !auto && !c.asks(pins) || auto && !pins && (c.Quick || c.Costs || c.brief())
 	})
 	if most := slices.Max(cfg.Threads); most > len(cfg.CPUs) {
 		note := fmt.Sprintf("%d threads share %s, so the figures include scheduling delays",
@@ -40,12 +40,14 @@ func choosePinning(c *Config, cfg *sample.Config) (pinned []bool, notes []string
 	return pinned, notes, nil
 }
 
-// chosenModes returns each mode once. By default the first has the Go GC off, because
+// chosenModes returns each mode once. For selected workloads the first has the Go GC off, because
 // result files have their reference rows in that mode; the headline mode comes last.
 // responses says that the verdict needs response times from that mode, which then has the Go GC on.
 func chosenModes(c *Config, pinned []bool, responses bool) (modes []sample.Mode, err error) {
 	list := c.GC
-	if list == nil {
+	if list == nil && c.brief() {
+		list = []string{string(sample.GCBallast)}
+	} else if list == nil {
 		list = []string{string(sample.GCOff)}
 	}
 	for _, s := range list {
@@ -59,7 +61,7 @@ func chosenModes(c *Config, pinned []bool, responses bool) (modes []sample.Mode,
 			}
 		}
 	}
-	if c.GC == nil && (responses || !c.Quick && !c.Costs && (c.Pinned == nil || c.asks(true))) {
+	if c.GC == nil && !c.brief() && (responses || !c.Quick && !c.Costs && (c.Pinned == nil || c.asks(true))) {
 		modes = append(modes, sample.Mode{Pinned: pinned[0], GC: sample.GCBallast})
 	}
 	return modes, nil

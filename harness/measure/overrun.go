@@ -2,7 +2,6 @@ package measure
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"xidlab/harness/internal/oltp"
@@ -14,7 +13,7 @@ import (
 
 // These estimates serve only the announced duration.
 const (
-	rowSetup, activeSetup = 1250 * time.Nanosecond, 700 * time.Nanosecond // in each sample
+	rowSetup, activeSetup = 1080 * time.Nanosecond, 700 * time.Nanosecond // in each sample
 
 	// The commits that no budget limits: in the check, around an endurance run, and in each sample for each worker.
 	checkCommits, enduranceCommits, sampleCommits = 6_000, 30_000, 16
@@ -25,7 +24,7 @@ const (
 func (p *plan) unbudgeted(cfg *sample.Config) (d time.Duration) {
 	rounds := cmp.Or(cfg.Slices, cfg.MinRounds, stats.Need(stats.DefaultConfidence))
 	samples := time.Duration(rounds + min(rounds, 3)*(len(cfg.Modes)-1))
-	for _, l := range slices.Concat(cfg.Loads, cfg.HeadlineLoads) {
+	for _, l := range cfg.Loads {
 		threads := cfg.Threads
 		if store, ok := l.(*oltp.Load); ok && store.FixedWorkers() > 0 {
 			threads = []int{store.FixedWorkers()}
@@ -54,9 +53,9 @@ func largeSetup(l workload.Load) time.Duration {
 
 // overrunNotes warns if the parameters make the samples take far longer than their budget.
 func (p *plan) overrunNotes() []string {
-	extra := p.unbudgeted(p.workloads)
-	for _, cfg := range p.onStore {
-		extra += p.unbudgeted(cfg)
+	var extra time.Duration
+	for _, st := range p.stages {
+		extra += p.unbudgeted(st.Config)
 	}
 	if extra < max(2*p.sampling(), 10*time.Second) {
 		return nil

@@ -19,20 +19,25 @@ type plan struct {
 	check     time.Duration // for each built-in variant; 0 skips the stage
 	endurance endure.Config // a Length of 0 skips the stage
 	workloads *sample.Config
-	onStore   map[string]*sample.Config // by the names of measured.StoreStages; a skipped stage has no entry
+	store     *sample.Config     // or nil
+	stages    []stage            // in their order; they include those two
+	unranked  []variants.Variant // that only a stage has
 	scorecard bool
 	machine   machine
 	waits     map[string]time.Duration // of a commit, by variant; see inspect.CommitWait
-
-	store, clients, final *sample.Config // these entries of onStore, or nil
-	reserved              time.Duration  // the final gets this time, even if the other stages are late
-
-	facts measured.RunFacts
+	facts     measured.RunFacts
 }
 
-func (p *plan) checkBudget(v variants.Variant) time.Duration {
+// A stage takes samples.
+type stage struct {
+	title string
+	*sample.Config
+}
+
+// checkBudget returns the time for the check of v, if a built-in variant gets so much.
+func checkBudget(v variants.Variant, builtIn time.Duration) time.Duration {
 	if inspect.BuiltIn(v) || v.Fallback != "" {
-		return p.check
+		return builtIn
 	}
 	return outsideRunCheck
 }

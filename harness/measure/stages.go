@@ -59,7 +59,7 @@ func (s *stagedRun) run(ctx context.Context) (_ *Report, err error) {
 	if s.rec == nil {
 		s.rec, err = result.Create(s.Dir, measured.Run{
 			Xbench: build.Version(), Command: s.Command, Seed: s.Seed, Started: started, Env: env,
-			Designs: designsOf(s.Designs, p.variants), Stages: measured.Stages{Facts: p.facts},
+			Designs: designsOf(s.Designs, slices.Concat(p.variants, p.unranked)), Stages: measured.Stages{Facts: p.facts},
 		})
 		if err != nil {
 			return nil, exit.EnvironmentError(err)
@@ -106,7 +106,8 @@ func (s *stagedRun) all(ctx context.Context) error {
 	for _, sentence := range s.plan.caveats {
 		s.rec.Caveat(sentence)
 	}
-	fmt.Fprintf(s.Display, "Expected duration: %v\n", s.plan.expected(s.rec.Run()))
+	fmt.Fprintf(s.Display, "Expected duration: %v\n", max(s.plan.expected(s.rec.Run()).Round(time.Second), time.Second))
+	defer s.Display.Clear()
 	// The endurance runs precede the samples, whose results would enlarge the heap and so slow
 	// the cycles of the Go GC down.
 	err := s.check(ctx)
@@ -169,21 +170,18 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	if len(pending) == 0 {
 		return nil
 	}
-	cfg, show := s.plan.endurance, s.Display
-	defer show.Clear()
-	show.Stage(fmt.Sprintf("endurance: %s, %v each", format.Plural(len(pending), "variant"), cfg.Length))
+	cfg := s.plan.endurance
 	cfg.Clock, cfg.Heap, cfg.Patience = s.plan.workloads.Clock, lifecycle.LiveHeap, check.Timeout
 	if cfg.StallLimit = endure.StallLimit(cfg.Goroutines, s.plan.machine.procs); !s.Machine.Counted {
 		cfg.CPUTime = endure.ReadCPUTime
 	}
-	for i, v := range pending {
+	for _, v := range pending {
 		if err := lifecycle.Ask(v.New, func(m core.Manager) error { return workload.NeedOpen(m, cfg.Goroutines) }); err != nil && !inspect.OneWriter(v) {
 			s.rec.Skip(evidence.Skip{Variant: v.Name, Workload: "endurance", Lacks: workload.Lacks(err)})
 			s.note(fmt.Sprintf("%s skips the endurance run, which needs %s: lower -goroutines", v.Name, workload.Lacks(err)))
 			continue
 		}
-		part := show.Part(i, len(pending), cfg.Length)
-		cfg.Name, cfg.New, cfg.Progress = v.Name, v.New, func(done float64) { part(done, v.Name) }
+		cfg.Name, cfg.New, cfg.Progress = v.Name, v.New, s.part("endurance of "+v.Name, cfg.Length)
 		var e measured.Endurance
 		var err error
 		if s.watched(func() { e, err = s.endure(ctx, cfg) }); err == nil || e.Violation != "" {
@@ -196,61 +194,50 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	return nil
 }
 
-func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
+// part returns the progress callback of the next check or endurance run, which takes so long.
+func (s *stagedRun) part(doing string, takes time.Duration) func(done float64) {
+	left := s.plan.expected(s.rec.Run())
+	return func(done float64) { s.Display.Left(left-time.Duration(done*float64(takes)), doing) }
+}
+
+func (s *stagedRun) sampleAll(ctx context.Context) error {
 	p, began := s.plan, s.Machine.Now()
-	selecting := len(s.rec.Run().Final) == 0 // later, further samples could select other finalists
 	failedCheck := func(v variants.Variant) bool {
 		return slices.ContainsFunc(s.rec.Run().Checks, func(c measured.Check) bool {
 			return c.Variant == v.Name && c.Violation != ""
 		})
 	}
-	sound := slices.DeleteFunc(slices.Clone(p.variants), failedCheck)
-	workloads := func(name string, of []variants.Variant) error {
-		cfg := *p.workloads
-		cfg.Budget = max(cfg.Budget*time.Duration(len(of))/time.Duration(len(p.variants)), 1)
-		return s.sample(ctx, name, &cfg, of)
+	workloads := func(failed bool) (cfg sample.Config) {
+		cfg = *p.workloads
+		cfg.Variants = slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool { return failedCheck(v) != failed })
+		cfg.Budget = max(cfg.Budget*time.Duration(len(cfg.Variants))/time.Duration(len(p.variants)), 1)
+		return cfg
 	}
-	if selecting {
-		err = workloads("workloads", sound)
-	}
-	for _, stage := range measured.StoreStages() {
-		if err != nil || p.onStore[stage.Name] == nil {
-			continue
+	for i, st := range p.stages {
+		cfg := *st.Config
+		switch st.Config {
+		case p.workloads:
+			cfg = workloads(false)
+		case p.store:
+			cfg.Budget = min(max(p.sampling()-s.Machine.Now().Sub(began), 1), cfg.Budget*3/2)
 		}
-		cfg, of := *p.onStore[stage.Name], p.variants
-		if stage.Name != storeStage { // package sample divides that one among its lists
-			cfg.Into = func(st *measured.Stages) *[]measured.Row { return stage.Lists(st)[0] }
+		if err := s.sample(ctx, st.title, cfg, p.takes(p.stages[i+1:])); err != nil {
+			return err
 		}
-		if stage.Name == workStage || stage.Name == finalStage {
-			s.judge() // an excluded variant must not displace a contender
-		}
-		if stage.Name == finalStage {
-			of = s.planFinal(&cfg, p.sampling()-s.Machine.Now().Sub(began))
-		} else if !selecting {
-			continue
-		} else if stage.Name == workStage {
-			of = s.finalists(&cfg)
-		}
-		err = s.sample(ctx, stage.Title, &cfg, of)
-	}
-	if err != nil {
-		return err
 	}
 	// Only the result file has these rows. They come last, because such a variant may well crash or block.
-	return workloads("workloads after a failed check", slices.DeleteFunc(slices.Clone(p.variants),
-		func(v variants.Variant) bool { return !failedCheck(v) }))
+	return s.sample(ctx, "workloads after a failed check", workloads(true), 0)
 }
 
-// sample measures benchmark cases. Their violations are in the run's failures, and do not end it.
-func (s *stagedRun) sample(ctx context.Context, name string, planned *sample.Config, of []variants.Variant) (err error) {
-	cfg, show := *planned, s.Display
-	defer show.Clear()
+// sample measures benchmark cases. Their violations are in the run's failures, and do not end it. later is the time
+// of the stages that follow.
+func (s *stagedRun) sample(ctx context.Context, title string, cfg sample.Config, later time.Duration) (err error) {
 	cfg.Clock, cfg.Counted, cfg.WatchLoad = s.plan.workloads.Clock, s.Machine.Counted, s.watchLoad
-	cfg.Progress = func(at sample.Progress) { show.Samples(at.Done, at.Total, at.Left, at.Row) }
-	if cfg.Variants = slices.DeleteFunc(slices.Clone(of), s.unmeasurable(&cfg)); len(cfg.Variants) == 0 {
+	cfg.Progress = func(at sample.Progress) { s.Display.Left(at.Left+later, title+": "+at.Row) }
+	cfg.Variants = slices.DeleteFunc(slices.Clone(cfg.Variants), s.unmeasurable(&cfg))
+	if !slices.ContainsFunc(cfg.Variants, func(v variants.Variant) bool { return has(s.plan.variants, v.Name) }) {
 		return nil
 	}
-	show.Stage(name + ": " + format.Plural(len(cfg.Variants), "variant"))
 	var notes []string
 	s.watched(func() { notes, err = s.measure(ctx, cfg, s.rec) })
 	s.notes = append(s.notes, notes...)
@@ -265,7 +252,7 @@ func (s *stagedRun) sample(ctx context.Context, name string, planned *sample.Con
 func (s *stagedRun) unmeasurable(cfg *sample.Config) func(variants.Variant) bool {
 	r := s.rec.Run()
 	return func(v variants.Variant) bool {
-		return cfg.Store && violates(r, v.Name) ||
+		return cfg.Into != nil && violates(r, v.Name) ||
 			slices.ContainsFunc(r.Checks, func(c measured.Check) bool { return c.Variant == v.Name && c.Blocked }) ||
 			slices.ContainsFunc(r.Endurance, func(e measured.Endurance) bool { return e.Variant == v.Name && e.Violation != "" })
 	}

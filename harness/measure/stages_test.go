@@ -27,7 +27,6 @@ import (
 	"xidlab/internal/host"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/hosttest"
-	"xidlab/internal/test/scorecardtest"
 	"xidlab/internal/test/testsize"
 	"xidlab/internal/test/testtext"
 )
@@ -157,7 +156,7 @@ func TestResumeKeepsFinishedStages(t *testing.T) {
 		return measured.Endurance{Variant: cfg.Name, Goroutines: 1, Planned: 1, Grows: true, BytesPerTxn: 16}, nil
 	}
 	after := s.mustEnd(t, t.Context(), nil)
-	if after.Partial || len(after.Endurance) != 2 || len(after.Store) != 3*2*2 || len(after.Lengths) != 3*2 ||
+	if after.Partial || len(after.Endurance) != 2 || len(after.Store) != 3*2*3 || len(after.Work) != 4*2 ||
 		len(after.Measured()) != 2 || len(before.Checks) != 2 ||
 		!reflect.DeepEqual(after.Checks, before.Checks) || !reflect.DeepEqual(after.Endurance[:1], before.Endurance) {
 		t.Fatalf("stages %+v", after.Stages)
@@ -165,7 +164,7 @@ func TestResumeKeepsFinishedStages(t *testing.T) {
 	testtext.Contains(t, verdictOf(after), "Not recommended: epoch grows by 16 bytes", "Only rwmutex is left")
 }
 
-func TestResumeInTheFinal(t *testing.T) {
+func TestResumeInTheStore(t *testing.T) {
 	c := configOf(t, twoCPUs, brief+"-slices 0 -check=false -workload txn -store -rows 1000 -variant rwmutex,epoch")
 	c.Rates = []float64{2000}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -173,9 +172,11 @@ func TestResumeInTheFinal(t *testing.T) {
 	interruptible := func(s *stagedRun) *stagedRun {
 		s.takeSamples()
 		s.watchSamples(func(cfg *sample.Config) {
-			cfg.Threads = cfg.Threads[:1]
+			if cfg.Threads = []int{1}; cfg.Rates == nil && len(cfg.Loads) > 3 { // this keeps the test short
+				cfg.Loads, cfg.MinRounds = cfg.Loads[:1], 2
+			}
 			cfg.Progress = func(sample.Progress) {
-				if len(s.rec.Run().Final) > 0 {
+				if len(s.rec.Run().Store) > 0 {
 					cancel()
 				}
 			}
@@ -185,11 +186,11 @@ func TestResumeInTheFinal(t *testing.T) {
 	s := interruptible(staged(t, c))
 	before := s.mustEnd(t, ctx, context.Canceled)
 	after := interruptible(s.resumed(t)).mustEnd(t, t.Context(), nil)
-	if len(after.Final) != 3*2 || !reflect.DeepEqual(after.Store, before.Store) {
-		t.Fatalf("%d cases in the final", len(after.Final))
+	if len(after.Store) != 3*3 || !reflect.DeepEqual(after.Work, before.Work) {
+		t.Fatalf("%d cases in the store, and the work was\n%+v\n%+v", len(after.Store), before.Work[0], after.Work[0])
 	}
-	for i, row := range after.Final {
-		if len(row.Slices) != 6 || !reflect.DeepEqual(row.Slices[0], before.Final[i].Slices[0]) {
+	for i, row := range after.Store {
+		if len(row.Slices) != 6 || !reflect.DeepEqual(row.Slices[0], before.Store[i].Slices[0]) {
 			t.Errorf("%s has %d samples, or has lost its first", row.Name(), len(row.Slices))
 		}
 	}
@@ -198,9 +199,9 @@ func TestResumeInTheFinal(t *testing.T) {
 			t.Errorf("%s: want single commits at one rate, got %+v", row.Name(), row.Responses)
 		}
 	}
-	testtext.Contains(t, scorecard.Matrices(after), "THE FINAL")
+	testtext.Contains(t, scorecard.Matrices(after), "THE STORE", "THE STORE WITH ADDED WORK")
 	text := verdictOf(after)
-	testtext.Contains(t, text, "speed-up over rwmutex", "64 clients, 2000 commits/s")
+	testtext.Contains(t, text, "speed-up over rwmutex", "1 client, 2000 commits/s")
 	if !regexp.MustCompile(` epoch \??[\d.]+±\d+% `).MatchString(text) || strings.Contains(text, "A ranking needs") {
 		t.Errorf("the verdict has no interval:\n%s", text)
 	}
@@ -229,27 +230,6 @@ func TestFailedVariantIsMeasuredLast(t *testing.T) {
 	r := s.mustEnd(t, t.Context(), exit.ErrBroken)
 	if want := []string{"epoch 500µs 1", "rwmutex 500µs 1"}; !slices.Equal(stages, want) || len(r.Variants()) != 2 {
 		t.Errorf("got the samples %q, want %q; the file has %v", stages, want, r.Variants())
-	}
-}
-
-func TestAnExcludedVariantIsNoFinalist(t *testing.T) {
-	s := staged(t, configOf(t, twoCPUs, "-check=false -variant rwmutex,sharded,epoch"))
-	var speeds []scorecardtest.Design
-	for i, v := range s.Variants {
-		speeds = append(speeds, scorecardtest.Design{Name: v.Name, Alone: 1, Trace: 1, Store: float64(1 + i)})
-	}
-	s.rec = recorderOf(t, *scorecardtest.Run(speeds...))
-	s.Judge = func(r *measured.Run, _ string) *measured.Run { return verdict.Excluding(r, []string{"epoch"}) }
-	var last []string
-	s.measure = func(_ context.Context, cfg sample.Config, _ *result.Recorder) ([]string, error) {
-		last = nil
-		for _, v := range cfg.Variants {
-			last = append(last, v.Name)
-		}
-		return nil, nil
-	}
-	if err := s.sampleAll(t.Context()); err != nil || fmt.Sprint(last) != "[rwmutex sharded]" {
-		t.Errorf("the final has %v, %v", last, err)
 	}
 }
 

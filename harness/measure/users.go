@@ -75,7 +75,7 @@ func notMeasured(v variants.Variant, lacks string) string {
 
 // bypassNotes names the methods of v that the run does not call, although its author may expect that.
 func (p *plan) bypassNotes(v variants.Variant) (notes []string) {
-	if p.onStore != nil && lifecycle.Ask(v.New, withholdsCSNs) {
+	if p.store != nil && lifecycle.Ask(v.New, withholdsCSNs) {
 		notes = append(notes, format.Line(v.Name)+" gets no CSN hints in the store, because its Sequences reports false: "+
 			"see go doc xidlab/core.Sequencer")
 	}

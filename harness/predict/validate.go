@@ -73,7 +73,11 @@ func validateRun(ctx context.Context, c Config, path string) (*evidence.Trial, e
 	named := func(name string) func(study.Workload) bool {
 		return func(w study.Workload) bool { return w.Name == name }
 	}
-	added := workloads.Names(func(e workloads.Entry) bool { return e.Scorecard })
+	added := workloads.Names(workloads.Entry.IsOperation)
+	if run.Facts.Brief {
+		added = nil
+		c.Note("a default run has few microbenchmarks: for a reliable fit, measure with -variant all -workload all")
+	}
 	m, err := study.NewMeasurement(run, func(variant, name string) (w study.Workload, omitted string) {
 		if !slices.ContainsFunc(known, named(name)) {
 			found, _ := choose([]string{name}, "") // if there is none, the row is left out
@@ -86,7 +90,7 @@ func validateRun(ctx context.Context, c Config, path string) (*evidence.Trial, e
 		case !slices.Contains(sim.Variants, variant), chosen != nil && !slices.ContainsFunc(chosen, named(name)):
 			return w, "not chosen"
 		case chosen == nil && run.Scorecard && slices.Contains(added, name):
-			return w, "measured only for the scorecard; add it with -workload"
+			return w, "a single operation; add it with -workload"
 		case run.Designs.Changed(sim.Known, variant):
 			return w, "the code of " + variant + " has changed since the run"
 		case at < 0:

@@ -59,15 +59,20 @@ func (f *figure) Caption() []string {
 	return lines
 }
 
-// Data returns the chart's data as a table, or nil if the chart has no table.
-func (f *figure) Data() *dataTable {
-	head, rows := f.Chart.Table()
-	if len(rows) == 0 {
-		return nil
+// Data returns the data of each part of the chart as a table.
+func (f *figure) Data() (tables []*dataTable) {
+	for _, part := range f.Chart.Parts() {
+		if head, rows := part.Table(); len(rows) > 0 {
+			tables = append(tables, dataOf(part, head, rows))
+		}
 	}
-	t := &dataTable{Caption: literal(f.Chart.Title() + ": " + f.Chart.Subtitle() + ". ? marks an unreliable " + f.Chart.Points() + ".")}
+	return tables
+}
+
+func dataOf(c *plot.Chart, head []string, rows [][]string) *dataTable {
+	t := &dataTable{Caption: literal(c.About() + ". ? marks an unreliable " + c.Points() + ".")}
 	series := map[string]bool{}
-	for _, s := range f.Chart.Series() {
+	for _, s := range c.Series() {
 		series[s.Name] = true
 	}
 	for _, h := range head {

@@ -67,14 +67,13 @@ func WriteHTML(w io.Writer, r *Report) error {
 
 // render keeps the plots in drawn, because a later level needs only parts of them.
 func render(r *Report, level detail, drawn map[*figure]drawing) ([]byte, error) {
-	lead, beside := r.firstPlots()
 	draw := func(f *figure) (drawing, error) {
 		folded := slices.ContainsFunc(r.Sections, func(s *section) bool { return s.Folded && slices.Contains(s.Blocks, block(f)) })
 		if folded && level >= noFoldedPlots || level >= fewPlots && plotsBefore(r, f) >= mostPlots {
 			return drawing{}, nil
 		}
 		overview := f == r.Overview && (r.Scorecard == nil || level < noTooltips)
-		opens := f == lead || f == beside || f == r.Curve
+		opens := slices.Contains(r.opening.Plots, f)
 		alternatives := overview || opens || !folded && level == fullDetail
 		d, ok := drawn[f]
 		if !ok {
@@ -102,11 +101,10 @@ func render(r *Report, level detail, drawn map[*figure]drawing) ([]byte, error) 
 	err = t.Execute(&b, struct {
 		*Report
 		opening
-		Lead, Beside *figure
-		Style        template.CSS
-		Script       template.JS
-		ScriptHash   string
-	}{r, r.opening, lead, beside, template.CSS(plot.CSS() + style + hiding(r.Variants)), template.JS(source),
+		Style      template.CSS
+		Script     template.JS
+		ScriptHash string
+	}{r, r.opening, template.CSS(plot.CSS() + style + hiding(r.Variants)), template.JS(source),
 		base64.StdEncoding.EncodeToString(hash[:])})
 	return b.Bytes(), err
 }

@@ -35,9 +35,9 @@ func TestSizeAndOrder(t *testing.T) {
 				open = append(open, s.ID)
 			}
 		}
-		want := "throughput active latency memory against choose correct predicted"
-		if name == "the paper" { // it has a scorecard, with the curve over work
-			want = "endurance store workloads parameters " + want
+		want := "throughput active latency memory choose correct predicted"
+		if name == "the paper" { // it has a scorecard
+			want = "store endurance workloads " + want
 		}
 		if got := strings.Join(open, " "); got != want {
 			t.Errorf("%s: open sections: %s", name, got)

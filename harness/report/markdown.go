@@ -39,17 +39,16 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 		b.WriteString("\n")
 		writeTable(b, r.opening.Table)
 	}
-	if r.Curve != nil {
+	for _, f := range r.opening.Plots {
 		b.WriteString("\n")
-		writeFigure(b, r.Curve)
-		b.WriteString("\n" + escaped(literal(strings.Join(r.Curve.Caption(), " "))) + "\n")
+		writeFigure(b, f)
 	}
 	if r.Scorecard != nil {
 		b.WriteString("\n")
 		writeTable(b, r.Scorecard)
 	} else if r.Overview != nil {
 		b.WriteString("\n")
-		writeTable(b, r.Overview.Data())
+		writeTable(b, r.Overview.Data()[0])
 	}
 	for _, t := range r.opening.Limits {
 		fmt.Fprintf(b, "\n%s\n", escaped(t))
@@ -164,7 +163,7 @@ func writeCommand(b *strings.Builder, c *shellCommand) {
 
 func writeFigure(b *strings.Builder, f *figure) {
 	fmt.Fprintf(b, "<details><summary>%s</summary>\n\n%s\n", html.EscapeString(f.Chart.Title()), escaped(literal(f.Chart.Alt())))
-	if t := f.Data(); t != nil {
+	for _, t := range f.Data() {
 		b.WriteString("\n")
 		writeTable(b, t)
 	}

@@ -66,30 +66,30 @@ func New(files []File, o Options) (*Report, error) {
 		Asked: "A comparison of MVCC snapshot managers by throughput, latency, memory and correctness.",
 	}
 	m.recommend(r, o.Only)
-	r.Curve = m.curve(r.excluded)
-	r.Sections = []*section{m.throughput(), m.active(), m.latency(), m.memory(), m.against(), m.tradeOffs(), m.correct()}
-	if plots := m.parameters(); plots != nil {
-		r.Sections = slices.Insert(r.Sections, 0, plots)
+	shown := []*section{m.parameters(), m.tradeOffs(), m.correct(), m.predicted()}
+	folded := []*section{m.evidence(), m.otherRuns(), m.costs(), m.response(), m.failures(), m.horizon(), m.counters()}
+	stages := []*section{m.store(), m.endurance()}
+	if slices.ContainsFunc(m.runs, func(run *measured.Run) bool { return !run.Facts.Brief }) { // or else the slides say enough
+		shown = slices.Insert(shown, 1, m.throughput(), m.active(), m.latency(), m.memory())
+		if folded = append(folded, m.collector()); r.Scorecard != nil {
+			stages = append(stages, m.everyWorkload(r.Overview))
+		}
 	}
-	stages := []*section{m.endurance(), m.store()}
-	if r.Scorecard != nil {
-		r.Sections, stages = slices.Concat(stages, []*section{m.everyWorkload(r.Overview)}, r.Sections), nil
+	if folded = append(folded, m.machine(), m.glossary()); r.Scorecard != nil {
+		shown = append(stages, shown...)
+	} else {
+		folded = append(stages, folded...)
 	}
-	predicted := m.predicted()
-	predicted.Folded = m.newest(evidence.KindPrediction) == nil
-	r.Sections = append(r.Sections, predicted)
-	for _, s := range append(stages,
-		m.evidence(), m.otherRuns(), m.costs(), m.response(), m.failures(), m.horizon(), m.collector(), m.counters(), m.machine(), m.glossary(),
-	) {
+	for _, s := range folded {
 		s.Folded = true
-		r.Sections = append(r.Sections, s)
 	}
+	r.Sections = slices.DeleteFunc(append(shown, folded...), func(s *section) bool { return len(s.Blocks) == 0 })
 	r.Colours = m.colours()
 	return r, nil
 }
 
 // byRelevance sorts runs, given newest first. It prefers complete runs, then the newest
-// code, runs that compare variants, runs without oversubscription, and
+// code, runs that compare variants, runs without oversubscription, runs with the store stage, and
 // more workloads, variants, store cases and samples.
 func byRelevance(runs []*measured.Run) []*measured.Run {
 	var newest evidence.Designs
@@ -113,7 +113,7 @@ func byRelevance(runs []*measured.Run) []*measured.Run {
 		if r.Partial {
 			complete = 0
 		}
-		return []int{complete, current, min(len(r.Variants()), 2), fits, len(workloads), len(r.Variants()), len(r.Store), samples}
+		return []int{complete, current, min(len(r.Variants()), 2), fits, min(len(r.Store), 1), len(workloads), len(r.Variants()), len(r.Store), samples}
 	}
 	return slices.SortedStableFunc(slices.Values(runs), func(a, b *measured.Run) int { return slices.Compare(score(b), score(a)) })
 }

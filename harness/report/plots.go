@@ -13,7 +13,6 @@ import (
 	"xidlab/harness/report/sheet"
 	"xidlab/harness/result"
 	"xidlab/harness/verdict"
-	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
@@ -58,7 +57,6 @@ func (s *Stored) Plot(cfg PlotConfig) error {
 		return exit.UsageError(err)
 	}
 	for _, r := range runs {
-		f.note(scorecard.NoFinalist(r)...)
 		if failed := verdict.Selected(r).Failed(); len(failed) > 0 {
 			f.note("not recommended for a violation of the contract: " + format.Line(format.List(failed, "and")))
 		}
@@ -70,6 +68,8 @@ func (s *Stored) Plot(cfg PlotConfig) error {
 		return exit.UsageError(errors.New("-baseline would overwrite the plots of the run: give -o"))
 	case ext == ".csv":
 		return f.writeTable(runs)
+	case ext == ".pdf" && len(runs) == 1 && runs[0].Scorecard && !runs[0].Facts.Named && (f.Kinds == nil || slices.Equal(f.Kinds, []string{plot.Review})):
+		return f.drawReview(files[0], runs[0])
 	case plot.IsFile(ext):
 		return f.drawOne(files, runs)
 	case slices.Contains([]string{".jpg", ".jpeg", ".gif", ".eps", ".html", ".pptx", ".xlsx", ".tsv"}, ext):

@@ -17,7 +17,7 @@ const headlineMode = "headline"
 
 // stagesOf returns the lists of cases in r.
 func stagesOf(r *measured.Run) []*[]measured.Row {
-	return []*[]measured.Row{&r.Rows, &r.Store, &r.Lengths, &r.Curve, &r.Work, &r.Final, &r.Clients}
+	return append([]*[]measured.Row{&r.Rows}, r.AllLists()...)
 }
 
 // onlyVariants marks the variants of r that a -variant flag selects. A name that r has only with parameters
@@ -60,9 +60,6 @@ func onlyMode(r *measured.Run, mode string) (*measured.Run, error) {
 		return strings.FieldsFunc(s, func(c rune) bool { return strings.ContainsRune("/=, ", c) })
 	}
 	part, found, known := *r, mode == headlineMode, []string{headlineMode}
-	if mode != headlineMode {
-		part.Choices = nil // they rest on other samples
-	}
 	for _, rows := range stagesOf(&part) {
 		var best *measured.Row
 		for _, row := range (&measured.Run{Rows: *rows}).Measured() {

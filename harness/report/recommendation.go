@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"time"
 
-	"xidlab/harness/internal/summary"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/format"
@@ -35,11 +34,11 @@ func (m *model) recommend(r *Report, only []string) {
 		}
 		m.openWith(card, r)
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return card.Line(v) != nil })
-	} else if s := summary.New(m.runs[0].Without(failed)); s == nil {
+	} else if s := verdict.NewMatrix(m.runs[0].Without(failed)); s == nil {
 		sentences = append(sentences, "No recommendation: no variant is left.")
 	} else {
 		sentences = append(sentences, "No recommendation: the trace's pace sets the throughput, so compare the latencies.")
-		caveats = append(s.Caveats(), scorecard.CheckNotes(s.Run.Checks)...)
+		caveats = append(scorecard.MatrixNotes(s), scorecard.CheckNotes(s.Run.Checks)...)
 		r.Overview = m.overview(s.Run)
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return slices.Contains(s.Variants, v) })
 	}

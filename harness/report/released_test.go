@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/internal/summary"
 	"xidlab/harness/result"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"
@@ -40,7 +39,7 @@ func storedVerdict(t *testing.T, title, file string) string {
 			text += strings.Join(cells, " | ") + "\n"
 		}
 	}
-	s, unreliable := summary.New(run), 0
+	s, unreliable := verdict.NewMatrix(run), 0
 	for _, p := range s.Panels {
 		for _, c := range p.Cases {
 			for _, cell := range c.Cells {
@@ -51,7 +50,8 @@ func storedVerdict(t *testing.T, title, file string) string {
 		}
 	}
 	var winners []string
-	for v, cell := range s.Panels[len(s.Panels)-1].Overall.Cells {
+	last := s.Panels[len(s.Panels)-1]
+	for v, cell := range append(last.Mean.Cells, last.Cases[0].Cells...)[:len(s.Variants)] { // one case has no mean
 		if cell.Fastest {
 			winners = append(winners, s.Variants[v])
 		}

@@ -16,16 +16,12 @@ type Report struct {
 	Answer   []richText // the recommendation, one paragraph each
 	Caveats  []richText // warnings about the recommendation, one sentence each
 	Overview *figure    // the plot of all speed-ups; nil unless at least two variants were compared
-	// Scorecard is the whole table of a run with a scorecard; Overview is then also in a section. Slide is the plot of
-	// the deciding speed-ups. Either may be nil.
+	// Scorecard is the whole table of a run with a scorecard, or nil. Overview is then in a section.
 	Scorecard *dataTable
-	slide     *figure
-	// Curve is the scaling curve that follows the recommendation and its plots, or nil.
-	Curve    *figure
-	excluded []string // the variants that failed a correctness check
-	Sections []*section
-	Variants []string          // in the order of the legend
-	Colours  map[string]string // the variants' colours, as CSS values
+	excluded  []string // the variants that failed a correctness check
+	Sections  []*section
+	Variants  []string          // in the order of the legend
+	Colours   map[string]string // the variants' colours, as CSS values
 
 	opening opening
 }

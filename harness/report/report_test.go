@@ -135,9 +135,6 @@ func TestOnlyCosts(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if len(r.Sections) != 20 {
-			t.Errorf("%s: %d sections", name, len(r.Sections))
-		}
 		for _, s := range r.Sections {
 			filled := false
 			for _, b := range s.Blocks {
@@ -151,12 +148,10 @@ func TestOnlyCosts(t *testing.T) {
 					}
 				case *figure, terms:
 					filled = true
-				case note:
-					filled = filled || strings.Contains(string(b.Text), "`")
 				}
 			}
 			if !filled {
-				t.Errorf("%s: section %s has neither data nor a command", name, s.ID)
+				t.Errorf("%s: section %s has no data", name, s.ID)
 			}
 		}
 		var page, md bytes.Buffer

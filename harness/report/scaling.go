@@ -11,23 +11,14 @@ import (
 // A workload opens the report only if it has so many thread counts, on a machine with so many usable CPUs.
 const curveCounts, curveCPUs = 3, 4
 
-// curve returns the store's scaling curve in the main run, or else that of the first workload that has one, or nil.
-func (m *model) curve(excluded []string) *figure {
-	if len(m.runs) == 0 {
-		return nil
-	}
+// curve returns the store's scaling curve in the main run, or else that of the first workload that has one, or nothing.
+func (m *model) curve(excluded []string) []*figure {
 	r := m.runs[0].Without(excluded)
-	if len(r.Curve) > 0 {
-		if plots := m.figuresOf(r, "scaling"); len(plots) > 0 {
-			return plots[0]
-		}
+	if plots := m.figuresOf(r, "scaling"); plots != nil {
+		return plots
 	}
 	if rows := curveRows(r, curveCounts); len(rows) > 0 && r.Procs() >= curveCPUs {
-		for _, f := range m.figuresOf(r, "throughput", "trace") {
-			if f.Chart.Workload == rows[0].Workload {
-				return f
-			}
-		}
+		return slices.DeleteFunc(m.figuresOf(r, "throughput", "trace"), func(f *figure) bool { return f.Chart.Workload != rows[0].Workload })
 	}
 	return nil
 }

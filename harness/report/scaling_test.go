@@ -18,14 +18,22 @@ func machine(cpus int) *measured.Run {
 	return r.Without(r.Variants()[4:])
 }
 
-func TestCurveFollowsTheVerdict(t *testing.T) {
-	old, ends := machine(4), machine(4)
-	old.Curve, ends.Curve = nil, nil
-	ends.Rows = slices.DeleteFunc(ends.Rows, func(row measured.Row) bool { return row.Workload == "txn" })
+func TestPlotsThatFollowTheVerdict(t *testing.T) {
+	named := func(cpus int, edit func(*measured.Run)) *measured.Run {
+		r := machine(cpus)
+		r.Facts.Named = true
+		edit(r)
+		return r
+	}
 	saved := regexp.MustCompile(`data-file="([^"]*)\.svg"`)
 	for run, want := range map[*measured.Run]string{
-		machine(1): "[scorecard]", machine(12): "[scorecard scaling]", machine(64): "[scorecard scaling]",
-		machine(192): "[scorecard scaling]", old: "[scorecard throughput-txn]", ends: "[scorecard]",
+		scorecardtest.Review(2):                           "[slide-1-choice slide-2-threads slide-3-time slide-4-padding slide-5-latency]",
+		named(1, func(*measured.Run) {}):                  "[scorecard]",
+		named(64, func(*measured.Run) {}):                 "[scorecard scaling]",
+		named(4, func(r *measured.Run) { r.Curve = nil }): "[scorecard throughput-txn]",
+		named(4, func(r *measured.Run) {
+			r.Curve, r.Rows = nil, slices.DeleteFunc(r.Rows, func(row measured.Row) bool { return row.Workload == "txn" })
+		}): "[scorecard]",
 	} {
 		r := of(t, run)
 		r.Sections = nil // they are slow to draw
@@ -33,12 +41,28 @@ func TestCurveFollowsTheVerdict(t *testing.T) {
 		for _, m := range saved.FindAllStringSubmatch(written(t, WriteHTML, r), -1) {
 			plots = append(plots, m[1])
 		}
-		if fmt.Sprint(plots) != want {
-			t.Errorf("%d CPUs: the report opens with %v, want %s", run.Env.CPUs(), plots, want)
+		if md := written(t, WriteMarkdown, r); fmt.Sprint(plots) != want || strings.Count(md, "<summary>") != len(plots) {
+			t.Errorf("%d CPUs: the report opens with %v, want %s, and the Markdown is\n%s", run.Env.CPUs(), plots, want, md)
 		}
-		if md := written(t, WriteMarkdown, r); r.Curve != nil && !strings.Contains(md, r.Curve.Chart.Title()) {
-			t.Errorf("%d CPUs: the Markdown lacks the curve", run.Env.CPUs())
-		}
+	}
+}
+
+func TestTheReportOfADefaultRunIsShort(t *testing.T) {
+	r := of(t, scorecardtest.Review(2))
+	var sections []string
+	for _, s := range r.Sections {
+		sections = append(sections, s.ID)
+	}
+	text := regexp.MustCompile(`(?s)<style.*?</style>|<script.*?</script>|<svg.*?</svg>|<[^>]*>`).ReplaceAllString(written(t, WriteHTML, r), " ")
+	if n := len(strings.Fields(text)); n > 2200 || fmt.Sprint(sections) != "[store choose correct machine glossary]" {
+		t.Errorf("%d words in the sections %v", n, sections)
+	}
+}
+
+func TestADefaultRunStaysTheMainOne(t *testing.T) {
+	named, usual := machine(2), scorecardtest.Review(2)
+	if named.Store = nil; byRelevance([]*measured.Run{named, usual})[0] != usual {
+		t.Error("a run of more microbenchmarks displaces the run on the store")
 	}
 }
 

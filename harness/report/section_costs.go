@@ -13,7 +13,7 @@ func (m *model) costs() *section {
 	if len(m.judged) > 0 {
 		blocks = []block{targets(m.judged[0]), references(m.judged[0])}
 	}
-	return m.measuredSection("costs", "Cost of each operation", "xbench run -costs",
+	return measuredSection("costs", "Cost of each operation",
 		"Targets are multiples of the costs of this machine's primitive operations: F1 is an uncontended fetch-and-add, C an interface call, R a load and compare, L a cache-line transfer. A missed target does not mean that another variant is faster.", blocks)
 }
 

@@ -38,9 +38,8 @@ func (m *model) evidence() *section {
 // detail adds a heading, and under it every file that contributes to one kind of verdict.
 func (m *model) detail(s *section, id, kind string, write func(*section, *evidence.File)) {
 	check := checks[slices.IndexFunc(checks, func(c verdictKind) bool { return c.kind == kind })]
-	s.add(heading{id, check.title})
-	if m.newest(kind) == nil {
-		s.note("Not checked: run " + code(check.command+m.with()) + ".")
+	if m.newest(kind) != nil {
+		s.add(heading{id, check.title})
 	}
 	for _, f := range m.files {
 		if f.kind() == kind {
@@ -158,12 +157,11 @@ func (m *model) isolated(s *section, f *evidence.File) {
 
 // mutants is the matrix of who kills whom.
 func (m *model) mutants(s *section) {
-	s.add(heading{"mutants", "Mutation testing"})
 	f := m.newest(evidence.KindMutants)
 	if f == nil {
-		s.note("Not checked: run `xbench mutants -save results`.")
 		return
 	}
+	s.add(heading{"mutants", "Mutation testing"})
 	t := &dataTable{
 		Fold:    "All mutants",
 		Caption: "Each mutant has one injected bug. A cell shows which test detected (killed) the mutant, and after how many operations or executions. A dot means that the test layer was not run.",

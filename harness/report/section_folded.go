@@ -16,11 +16,11 @@ func (m *model) otherRuns() *section {
 			plots = append(plots, f)
 		}
 	}
-	return m.measuredSection("runs", "Other runs", "xbench run -workload NAMES", "These runs do not affect the recommendation.", plots)
+	return measuredSection("runs", "Other runs", "These runs do not affect the recommendation.", plots)
 }
 
 func (m *model) response() *section {
-	return m.measuredSection("response", "Response times", "xbench run -rate RATES",
+	return measuredSection("response", "Response times",
 		"At a fixed rate, response time counts from a request's scheduled start, which avoids coordinated omission.",
 		m.figures("response"), m.measures("", "Response time: "+percentilesLegend, func(r *measured.Run, row *measured.Row) (list []measure) {
 			for _, x := range row.Responses {
@@ -35,7 +35,7 @@ func (m *model) response() *section {
 }
 
 func (m *model) failures() *section {
-	return m.measuredSection("refused", "Serialization failures", "xbench run -workload ssi",
+	return measuredSection("refused", "Serialization failures",
 		"A false positive aborts a transaction that could have committed serializably. False positives come from a deterministic simulation.",
 		m.measures("", "Failed transactions and reads.", metrics(
 			"refused-percent", "serialization failures, % of commit attempts",
@@ -46,12 +46,12 @@ func (m *model) failures() *section {
 }
 
 func (m *model) horizon() *section {
-	return m.measuredSection("horizon", "Horizon lag", "xbench run -workload retain,mixed",
+	return measuredSection("horizon", "Horizon lag",
 		"Lag is counted in transactions, not in time. A faster variant can therefore show more lag, because it begins more transactions while a reader stalls.", m.figures("horizon"))
 }
 
 func (m *model) collector() *section {
-	return m.measuredSection("gc", "Go garbage collector", "xbench run -gc off,ballast",
+	return measuredSection("gc", "Go garbage collector",
 		"Pauses appear only for cases in which a GC cycle ran.", m.figures("memory-pauses", "memory-collected"))
 }
 
@@ -72,7 +72,7 @@ func (m *model) counters() *section {
 	if len(blocks) > 0 {
 		blocks = append(blocks, meanings)
 	}
-	return m.measuredSection("why", "Event counters", "xbench run -explain", "Retries, waits and other events that explain a variant's cost.", blocks)
+	return measuredSection("why", "Event counters", "Retries, waits and other events that explain a variant's cost.", blocks)
 }
 
 func (m *model) glossary() *section {

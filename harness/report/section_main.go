@@ -3,31 +3,29 @@ package report
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"xidlab/internal/measured"
 )
 
-// measuredSection returns a section with an introduction and its blocks, or with the
-// command that measures them if there are none.
-func (m *model) measuredSection(id, title, command string, intro richText, blocks ...[]block) *section {
+// measuredSection returns a section with an introduction and its blocks. Without blocks it is empty, and so left out.
+func measuredSection(id, title string, intro richText, blocks ...[]block) *section {
 	s := &section{ID: id, Title: title}
 	if all := slices.Concat(blocks...); len(all) > 0 {
 		s.say(intro)
 		s.add(all...)
-	} else {
-		s.note("Not measured: run " + code(command+m.with()) + ".")
 	}
 	return s
 }
 
 func (m *model) throughput() *section {
-	return m.measuredSection("throughput", "Throughput against threads", "xbench run",
+	return measuredSection("throughput", "Throughput against threads",
 		"`xbench plot` adds the other pinning and Go GC modes.",
 		m.figures("throughput", "trace"), fits(m.runs...))
 }
 
 func (m *model) active() *section {
-	return m.measuredSection("active", "Cost against open transactions", "xbench run -workload txn-snapshot",
+	return measuredSection("active", "Cost against open transactions",
 		"A variant that copies the active set takes longer for each snapshot the more transactions are open.", m.figures("cost"))
 }
 
@@ -37,7 +35,7 @@ func (m *model) latency() *section {
 		plots = m.figures("latency")
 		plots = plots[:min(len(plots), 1)]
 	}
-	return m.measuredSection("latency", "Tail latency", "xbench run",
+	return measuredSection("latency", "Tail latency",
 		"Sampled calls. Times of a few nanoseconds are below the timer's resolution. `xbench plot -kind latency` draws every workload.",
 		plots, m.measures("Percentiles on every workload", "Latency: "+percentilesLegend, func(_ *measured.Run, row *measured.Row) (list []measure) {
 			for _, l := range row.Latencies {
@@ -50,7 +48,7 @@ func (m *model) latency() *section {
 }
 
 func (m *model) memory() *section {
-	return m.measuredSection("memory", "Memory", "xbench run",
+	return measuredSection("memory", "Memory",
 		"Retained memory is the growth of the live heap during one short sample. It includes memory that a variant frees later.",
 		m.figures("memory-bytes", "memory-retained"),
 		m.measures("Allocations on every workload", "Heap allocations per operation.", func(_ *measured.Run, row *measured.Row) []measure {
@@ -75,11 +73,9 @@ func (m *model) tradeOffs() *section {
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	if len(t.Rows) == 0 {
-		s.note("No variant was measured: run `xbench run`.")
-		return s
+	if len(t.Rows) > 0 {
+		s.add(t)
 	}
-	s.add(t)
 	return s
 }
 
@@ -98,29 +94,27 @@ func (m *model) correct() *section {
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	if len(t.Rows) == 0 {
-		s.note("Not checked: run " + code(historyCheck) + ".")
-		return s
+	if len(t.Rows) > 0 {
+		s.add(t)
 	}
-	s.add(t)
 	return s
 }
 
-// parameters shows the long reader and the sweeps of the main run, or is nil. The section on the store has the sweep
-// of the transaction length, and the first screen has the other two that are left out here.
+// parameters shows the long reader and the sweeps of the main run, unless the opening or the section on the store does.
 func (m *model) parameters() *section {
 	if len(m.runs) == 0 {
-		return nil
+		return new(section)
 	}
 	var plots []block
 	for _, f := range m.figuresOf(m.runs[0], "reader", "sweep") {
-		if !slices.Contains([]string{"sweep-ops", "sweep-work-mean", "reader-heap"}, f.Chart.Name) {
+		ofStage := func(key string, rows []measured.Row) bool {
+			return rows != nil && strings.HasPrefix(f.Chart.Name, "sweep-"+key)
+		}
+		if !slices.Contains([]string{"sweep-ops", "reader-heap"}, f.Chart.Name) && !ofStage("work", m.runs[0].Work) &&
+			!ofStage("padding", m.runs[0].Padding) {
 			plots = append(plots, f)
 		}
 	}
-	if len(plots) == 0 {
-		return nil
-	}
-	return m.measuredSection("parameters", "Parameters", "", "Each plot varies one parameter of a variant or workload.",
+	return measuredSection("parameters", "Parameters", "Each plot varies one parameter of a variant or workload.",
 		plots)
 }

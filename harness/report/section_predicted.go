@@ -15,9 +15,7 @@ import (
 func (m *model) predicted() *section {
 	s := &section{ID: "predicted", Title: "Predictions"}
 	f := m.newest(evidence.KindPrediction)
-	if f == nil {
-		s.note("Not predicted: run " + code("xbench predict"+m.with()) + ".")
-	} else {
+	if f != nil {
 		m.curves(s, f)
 	}
 	if v := m.newest(evidence.KindValidation); v != nil {

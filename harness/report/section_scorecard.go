@@ -5,13 +5,15 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/report/plot"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/measured"
 )
 
 // An opening is the part of a report that only a run with a ranking has.
 type opening struct {
-	memory, sweep, work *figure // each may be nil
+	Plots []*figure // the slides of a review, or else the main plots
 
 	Table      *dataTable // the short one, or nil
 	Disclaimer richText   // stands for the notes of a missing table
@@ -19,30 +21,20 @@ type opening struct {
 	Limits     []richText // those that every run has
 }
 
-// firstPlots returns the main plot and the one that follows it. Either may be nil.
-func (r *Report) firstPlots() (lead, beside *figure) {
-	if r.opening.memory != nil {
-		return r.opening.memory, r.slide
-	}
-	return cmp.Or(r.opening.sweep, r.slide), r.opening.work
-}
-
 // openWith gives r the tables and the plots of the main run's verdict.
 func (m *model) openWith(v *verdict.Verdict, r *Report) {
 	run, o := m.runs[0], &r.opening
-	first := func(names ...string) *figure {
-		for _, name := range names {
-			if plots := m.figuresOf(run, name); len(plots) > 0 {
-				return plots[0]
-			}
+	r.Overview, o.Limits = m.overview(run.Without(r.excluded)), literals(scorecard.Limits(v))
+	if o.Plots = m.figuresOf(run, plot.Review); o.Plots == nil {
+		key, _, _ := strings.Cut(run.Facts.Swept, ",")
+		main := []string{"reader-heap", "scorecard", "sweep-work-mean"}
+		if v.Swept && v.Reader == nil {
+			main = []string{"sweep-" + key + "-baseline", when(key == "ops", "length-baseline")}
 		}
-		return nil
-	}
-	r.Overview, r.slide = m.overview(run.Without(r.excluded)), first("scorecard")
-	o.Limits = literals(scorecard.Limits(v))
-	o.memory, o.work = first("reader-heap"), first("sweep-work-mean")
-	if key, _, _ := strings.Cut(run.Facts.Swept, ","); v.Swept {
-		o.sweep = first("sweep-"+key+"-baseline", when(key == "ops", "length-baseline"))
+		for _, name := range main {
+			o.Plots = append(o.Plots, m.figuresOf(run, name)...)
+		}
+		o.Plots = append(o.Plots, m.curve(r.excluded)...)
 	}
 	if t := scorecard.ShortTable(v); t != nil {
 		o.Hollow = slices.ContainsFunc(t.Lines, func(l *verdict.Line) bool {
@@ -87,18 +79,20 @@ func variantTable(caption richText, of *scorecard.Table) *dataTable {
 	return t
 }
 
+// endurance is empty if the slide on latency says enough, as it does for one run whose variants are all steady.
 func (m *model) endurance() *section {
-	return m.measuredSection("endurance", "Endurance", "xbench run",
+	doubtful := func(e measured.Endurance) bool { return e.Grows || e.Stalls || e.Short }
+	if len(m.runs) == 1 && m.runs[0].Facts.Brief && len(m.runs[0].Endurance) > 1 && !slices.ContainsFunc(m.runs[0].Endurance, doubtful) {
+		return new(section)
+	}
+	return measuredSection("endurance", "Endurance",
 		"Each variant runs on one manager, with guards, rollbacks and a vacuum. The goroutines never yield, so a preempted transaction holds the horizon until it runs again.",
 		m.figures("endurance"))
 }
 
 func (m *model) store() *section {
-	about := richText("Whole transactions on an MVCC store, beside a vacuum. Only commits count.")
-	if len(m.runs) > 0 && len(m.runs[0].Final) > 0 {
-		about += " The caption of the first plot says which figures are from the final."
-	}
-	s := m.measuredSection("store", "In a store", "xbench run", about, m.figures("store", "length"))
+	s := measuredSection("store", "In a store", "Whole transactions on an MVCC store, beside a vacuum. Only commits count.",
+		m.figures("store", "length"))
 	if len(m.runs) > 0 {
 		s.add(fits(verdict.StoreCurve(m.runs[0].Without(m.failed())))...)
 	}
@@ -118,6 +112,6 @@ func (m *model) everyWorkload(overview *figure) *section {
 	if overview != nil {
 		plots = append(plots, overview)
 	}
-	return m.measuredSection("workloads", "Every workload", "xbench run",
-		"The manager alone, and the trace. Unlike the scorecard's column alone, this mean includes the trace.", plots)
+	return measuredSection("workloads", "Every workload",
+		"The manager alone, and any trace.", plots)
 }

@@ -63,8 +63,7 @@ func coversStages(newer, old *measured.Run) bool {
 			return false
 		}
 	}
-	return len(newer.Store) >= len(old.Store) && len(newer.Lengths) >= len(old.Lengths) &&
-		len(newer.Curve) >= len(old.Curve) && (len(newer.Work) > 0 || len(old.Work) == 0) &&
+	return len(newer.Store) >= len(old.Store) && len(newer.Curve) >= len(old.Curve) && (len(newer.Work) > 0 || len(old.Work) == 0) &&
 		len(newer.Checks) >= len(old.Checks)
 }
 

@@ -22,7 +22,7 @@ func TestOpensWithScorecard(t *testing.T) {
 	if n := strings.Count(shown, "(SomeDB)"); n != 2 || strings.Contains(shown, hostile) || strings.Contains(shown, "was not checked") {
 		t.Errorf("the caveat about the model appears %d times, a name is not escaped, or the check is missing", n)
 	}
-	for _, next := range []string{"Choose epoch", "1.50× the throughput of rwmutex", "scorecard.svg", "sharded (model)", "1.50±0%", "is a model", `<details class="more"`, "4.00±0%", "Live heap over time", "Throughput over time", "Horizon lag over time", "store.svg", "length-rival.svg", "overview.svg", "(short check)"} {
+	for _, next := range []string{"Choose epoch", "1.50× the throughput of rwmutex", "1.50±0%", "is a model", "slide-1-choice.svg", "sharded (model)", `<details class="more"`, "4.00±0%", "store.svg", "length-rival.svg", "Live heap over time", "Throughput over time", "Horizon lag over time", "overview.svg", "(short check)"} {
 		var found bool
 		if _, shown, found = strings.Cut(shown, next); !found {
 			t.Fatalf("%q is missing or out of order", next)
@@ -71,7 +71,7 @@ func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 	}
 	saved := regexp.MustCompile(`data-file="([^"]*)\.svg"`)
 	for run, want := range map[*measured.Run]string{
-		with(false, "work", "0", "20us"): "scorecard sweep-work-mean", with(true, "work", "20us"): "scorecard",
+		with(false, "work", "0", "20us"): "slide-1-choice slide-2-threads", with(true, "work", "20us"): "scorecard",
 		with(true, "work", "0", "20us"): "sweep-work-baseline", with(true, "ops", "2", "8"): "length-baseline",
 		with(true, "hold", "1s"): "reader-heap scorecard",
 	} {
@@ -86,19 +86,6 @@ func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 		}
 		if strings.Join(plots, " ") != want || !strings.Contains(rest, `id="show-epoch"`) {
 			t.Errorf("the first screen has %q, want %s and the controls below", plots, want)
-		}
-	}
-}
-
-// A program may edit a report before it writes the page, or build one of its own.
-func TestPageFollowsTheFieldSlide(t *testing.T) {
-	r := of(t, scorecardtest.Run(scorecardtest.Three()...))
-	own := &Report{Scorecard: r.Scorecard, slide: r.slide}
-	r.Sections, r.slide = nil, nil
-	for report, want := range map[*Report]bool{own: true, r: false} {
-		var page strings.Builder
-		if err := WriteHTML(&page, report); err != nil || strings.Contains(page.String(), "scorecard.svg") != want {
-			t.Errorf("the page should have the plot: %v (%v)", want, err)
 		}
 	}
 }

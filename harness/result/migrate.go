@@ -44,8 +44,11 @@ func migrate(r *measured.Run) {
 	}
 }
 
-// resumable reports whether today's plan measures the cases of r as they were begun. That holds since 0.9.0.
-func resumable(r *measured.Run) bool { return r.Facts.CountsLag }
+// resumable reports whether today's plan measures the cases of r as they were begun. For a run of 0.9.0, that holds only
+// if its flags name the variants and the workloads.
+func resumable(r *measured.Run) bool {
+	return r.Facts.Plan == measured.Plan || r.Facts.CountsLag && r.Facts.OwnVariants && r.Facts.Named && !r.Scorecard
+}
 
 func migrateFacts(r *measured.Run) {
 	f := &r.Facts

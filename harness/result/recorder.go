@@ -31,7 +31,7 @@ type Recorder struct {
 // Partial, and writes the files at once, so that an unwritable folder is detected before measuring. It
 // keeps any rows that run already has.
 func Create(dir string, run measured.Run) (*Recorder, error) {
-	run.Facts.CountsLag = true
+	run.Facts.CountsLag, run.Facts.Plan = true, measured.Plan
 	folder, err := folder(dir, run.Env)
 	if err != nil {
 		return nil, fmt.Errorf("results folder: %w; choose another one with -o", err)
@@ -74,7 +74,7 @@ func Resume(path string) (*Recorder, error) {
 		return nil, fmt.Errorf("resume: %s is already complete", path)
 	}
 	if !resumable(run) {
-		return nil, fmt.Errorf("resume: %s was started by a release before 0.9.0, which measured differently: start a new run", path)
+		return nil, fmt.Errorf("resume: %s was started by an earlier release, which measured other cases: finish it with that release, or start a new run", path)
 	}
 	if file := Locate(path); textfile.TrimExtension(file) != file { // it would stay partial beside the new file
 		return nil, fmt.Errorf("resume: %s is compressed: decompress it first", file)
@@ -87,24 +87,14 @@ func Resume(path string) (*Recorder, error) {
 // Put adds the row, or replaces the row with the same [Row.Name]. The caller may add samples to
 // its row and call Put again. Put rejects a row that [Load] would reject, such as one with a
 // sample of zero ops.
-func (r *Recorder) Put(row measured.Row) error { return r.put(&r.run.Rows, row) }
-
-// PutStore is like Put, for a row of [Stages.Store] or, if it has the parameter ops, of [Stages.Lengths].
-func (r *Recorder) PutStore(row measured.Row) error {
-	if _, ok := row.Param("ops"); ok {
-		return r.put(&r.run.Lengths, row)
-	}
-	return r.put(&r.run.Store, row)
-}
-
-func (r *Recorder) put(rows *[]measured.Row, row measured.Row) error {
+func (r *Recorder) Put(row measured.Row) error {
 	if err := row.Validate(); err != nil {
 		return fmt.Errorf("record %s: %w", row.Name(), err)
 	}
 	row.Slices = append([]measured.Slice(nil), row.Slices...)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	name := row.Name()
+	name, rows := row.Name(), &r.run.Rows
 	for i := range *rows {
 		if old := &(*rows)[i]; old.Threads == row.Threads && old.Pinned == row.Pinned && old.GC == row.GC && old.Name() == name {
 			*old = row

@@ -61,7 +61,7 @@ func sampleRun() measured.Run {
 	for i := range short.Slices {
 		short.Slices[i].Contamination = measured.Contamination{RunDelay: 150 * time.Millisecond, Voluntary: measured.NotMeasured, Involuntary: measured.NotMeasured, Steal: measured.NotMeasured, Pressure: measured.NotMeasured, CoRun: 0.4}
 	}
-	r.Facts.CountsLag = true
+	r.Facts.CountsLag, r.Facts.Plan = true, measured.Plan
 	migrate(&r) // it fills in the facts of the rows and variants
 	return r
 }

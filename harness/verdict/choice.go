@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"xidlab/harness/internal/rank"
 	"xidlab/internal/measured"
 	"xidlab/internal/stats"
 )
@@ -44,47 +45,27 @@ func (d *decider) recommend() {
 	}
 }
 
-// choose ranks the lines. It prefers a ranking that the run has stored, so a later rule leaves that run's verdict as it
-// is. The rule still ranks another set of variants, such as the one that remains after a check has excluded the choice.
-func (d *decider) choose(lines []*Line) (ch measured.Choice) {
-	among := Names(Only(lines, (*Line).Eligible))
-	same := func(other measured.Choice) bool { return other.At == d.at && slices.Equal(other.Among, among) }
-	if i := slices.IndexFunc(d.Run.Choices, same); i >= 0 && !d.Run.Partial && d.fits(d.Run.Choices[i]) {
-		ch = d.Run.Choices[i]
-	} else {
-		ch = d.byRule(lines)
-	}
-	ch.At, ch.Among = d.at, among
-	if ch.Outcome == Decided || ch.Outcome == AllTie {
-		d.dropOutrun(&ch)
-	}
+// choose ranks the lines, and keeps that ranking for the result file.
+func (d *decider) choose(lines []*Line) measured.Choice {
+	ch := d.byRule(lines)
+	ch.At, ch.Among = d.at, Names(Only(lines, (*Line).Eligible))
+	same := func(other measured.Choice) bool { return other.At == d.at && slices.Equal(other.Among, ch.Among) }
 	if len(ch.Ranked) > 0 && !slices.ContainsFunc(d.Choices, same) {
 		d.Choices = append(d.Choices, ch)
 	}
 	return ch
 }
 
-// fits reports whether a stored ranking is whole, and rests on samples that the run has.
-func (d *decider) fits(ch measured.Choice) bool {
-	within := func(some, all []string) bool {
-		return len(some) > 0 && len(Only(all, func(v string) bool { return slices.Contains(some, v) })) == len(some)
+// outruns is the one rule by which a variant loses. The whole interval of the paired samples must show a lead of over
+// [rank.Margin]. That interval can be the range of the samples, so one disturbed round would let a far slower variant
+// tie. A variant therefore also loses by a clear lead in all rounds but one, or at the usual confidence.
+func outruns(a, b rank.Series, confidence float64) bool {
+	leads := slices.Sorted(slices.Values(a.Ratios(b)))
+	if len(leads) < stats.Need(stats.DefaultConfidence) {
+		return false
 	}
-	return slices.Contains([]string{Decided, AllTie, FewSamples}, ch.Outcome) && len(ch.Ranked) > 1 &&
-		within(ch.Ranked, ch.Among) && within(ch.Tied, ch.Ranked) && within(ch.Chosen, ch.Tied) &&
-		within(ch.Basis, d.shared(d.lines(ch.Ranked)))
-}
-
-// dropOutrun ends a tie that rests on outliers. The interval of a ranking can be the range of its samples, so one
-// disturbed round would otherwise let a far slower variant tie. Stored rankings had that fault too.
-func (d *decider) dropOutrun(ch *measured.Choice) {
-	stays := func(variant string) bool {
-		a, b, _ := d.pair(d.Line(ch.Chosen[0]), d.Line(variant), ch.Basis)
-		leads := slices.Sorted(slices.Values(a.Rates.Ratios(b.Rates)))
-		return len(leads) < stats.Need(stats.DefaultConfidence) || max(leads[1], stats.Summarize(leads).Lo) <= clearLead
-	}
-	if tied := Only(ch.Tied, stays); len(tied) < len(ch.Tied) {
-		ch.Outcome, ch.Tied, ch.Chosen = Decided, tied, Only(ch.Chosen, stays)
-	}
+	wholeInterval := len(leads) >= stats.Need(confidence) && stats.SummarizeAt(leads, confidence).Lo > 1+rank.Margin
+	return wholeInterval || max(leads[1], stats.Summarize(leads).Lo) > clearLead
 }
 
 // candidates returns the lines that may be recommended, and the settings by which they can be ranked.
@@ -141,16 +122,13 @@ func (d *decider) byRule(lines []*Line) measured.Choice {
 	case len(basis) == 0:
 		return measured.Choice{Outcome: NothingShared}
 	}
-	all := len(candidates)
-	if finalists := Only(candidates, (*Line).InFinal); len(finalists) > 1 && byStore(basis) {
-		candidates = finalists
-	}
-	confidence, ranked := Confidence(len(candidates)), d.fastestFirst(candidates, basis)
+	all, ranked := len(candidates), d.wellSampled(d.fastestFirst(candidates, basis), basis)
+	confidence := Confidence(len(ranked))
 	ch := measured.Choice{Basis: basis, Outcome: Decided, Rounds: math.MaxInt, Needed: stats.Need(confidence)}
 	tied := Only(ranked, func(l *Line) bool {
-		a, b, _ := d.pair(ranked[0], l, basis)
-		ch.Rounds = min(ch.Rounds, len(b.Rates))
-		return !a.Rates.Outruns(b.Rates, confidence)
+		rates := d.mean(l, basis).Rates
+		ch.Rounds = min(ch.Rounds, len(rates))
+		return !outruns(d.mean(ranked[0], basis).Rates, rates, confidence)
 	})
 	ch.Ranked, ch.Tied, ch.Chosen = Names(ranked), Names(tied), Names(tied)
 	if ch.Rounds < ch.Needed {
@@ -162,6 +140,16 @@ func (d *decider) byRule(lines []*Line) measured.Choice {
 		ch.Outcome = AllTie
 	}
 	return ch
+}
+
+// wellSampled drops the candidates with too few samples for a ranking, if two others have enough and are about as fast
+// as the fastest.
+func (d *decider) wellSampled(ranked []*Line, basis []Setting) []*Line {
+	enough := Only(ranked, func(l *Line) bool { return len(d.mean(l, basis).Rates) >= stats.Need(Confidence(len(ranked))) })
+	if len(enough) > 1 && d.ahead(ranked[0], enough[0], basis) <= closeLead {
+		return d.fastestFirst(enough, basis)
+	}
+	return ranked
 }
 
 // anchored reports whether the store is ranked by the variants' ratios to each other, which its column then follows.

@@ -31,6 +31,10 @@ func decide(r *measured.Run, at string) *Verdict {
 	d.compareModes()
 	d.readCommitTimes()
 	d.readStoreStage()
+	d.readSteps()
+	d.split()
+	d.readAlone()
+	d.readPadding()
 	d.ManyCores = d.openQuestion()
 	return d.Verdict
 }
@@ -95,9 +99,6 @@ type decider struct {
 	at    string
 	all   []rank.Case // of the workloads, at every thread count
 	cases map[Setting][]rank.Case
-	final []rank.Case // see final.go
-
-	defaultBaseline string // the baseline if the user names none
 }
 
 var settingOf = map[measured.Kind]Setting{
@@ -133,7 +134,6 @@ func read(r *measured.Run, at string) *decider {
 			l.means[s] = rank.Overall(cases, l.Variant, math.MaxInt)
 		}
 	}
-	d.readFinal()
 	return d
 }
 
@@ -143,7 +143,6 @@ func (d *decider) collect() {
 	d.cases = map[Setting][]rank.Case{}
 	if m := rank.New(d.Run); m != nil {
 		counts := func(b rank.Case) bool { return d.Run.Facts.Named || !rank.Unequal(d.Run, b.Row) }
-		d.defaultBaseline = m.Default
 		d.Baseline, d.all = m.Baseline, Only(withSamples(m.Cases(m.Threads...)), counts)
 		for _, b := range Only(withSamples(rank.WithoutFullTraces(m.Highest())), counts) {
 			s := settingOf[b.Row.Facts.Kind]
@@ -158,7 +157,6 @@ func (d *decider) collect() {
 	}
 	d.OwnMix = len(d.cases[Store]) > 0
 	if m := rank.New(d.Run.StoreRun()); m != nil && !d.OwnMix {
-		d.defaultBaseline = cmp.Or(d.defaultBaseline, m.Default)
 		if d.cases[Store] = withSamples(m.Cases(m.Ends()...)); d.Baseline == "" || m.Baseline == d.Run.Facts.Baseline {
 			d.Baseline = m.Baseline
 		}

@@ -36,12 +36,12 @@ func (d *decider) readCommitTimes() {
 // about so many.
 const fewCPUs = 8
 
-// An OpenQuestion is a pair of variants that tie on few CPUs, but may differ on many.
+// An OpenQuestion has variants that tie on few CPUs, but may differ on many.
 type OpenQuestion struct {
-	Baseline, Challenger string
-	Work                 time.Duration
-	Active               int  // idle transactions
-	MayOnlyRead          bool // the user's workloads may hardly write, unlike the predicted one
+	Variants    []string // those two, and the main designs of the run
+	Work        time.Duration
+	Active      int  // idle transactions
+	MayOnlyRead bool // the user's workloads may hardly write, unlike the predicted one
 }
 
 // openQuestion returns nil unless the run, or one of its values, shows no clear lead over the baseline.
@@ -58,7 +58,10 @@ func (d *decider) openQuestion() *OpenQuestion {
 	if !d.WorkTies && (d.Choice.Outcome == FewSamples || !base.Tied || !d.Challenger.Tied) {
 		return nil
 	}
-	q := &OpenQuestion{f.Over, f.Of, time.Duration(f.Most(oltp.WorkKey)), 0, d.Run.Facts.Named && !allWrite(f.Cases)}
+	variants := Only(Names(d.Lines), func(variant string) bool {
+		return variant == f.Over || variant == f.Of || slices.Contains(MainDesigns, variant) && d.Line(variant).Eligible()
+	})
+	q := &OpenQuestion{variants, time.Duration(f.Most(oltp.WorkKey)), 0, d.Run.Facts.Named && !allWrite(f.Cases)}
 	if q.Work == 0 {
 		q.Work = TypicalWork
 		return q

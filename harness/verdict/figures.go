@@ -16,14 +16,6 @@ const vagueness = 3 * rank.Margin
 // Vague reports whether the interval is too wide to be left out.
 func (f *Figure) Vague() bool { return !f.Short() && f.Spread() > vagueness }
 
-// pair returns the rounds in which two variants are compared, and their cases. It prefers those of the final.
-func (d *decider) pair(l, other *Line, settings []Setting) (a, b rank.Entry, cases []rank.Case) {
-	if slices.Equal(settings, []Setting{Store}) && l.InFinal() && other.InFinal() {
-		return l.final, other.final, d.final
-	}
-	return d.mean(l, settings), d.mean(other, settings), d.casesOf(settings)
-}
-
 func (d *decider) casesOf(settings []Setting) (cases []rank.Case) {
 	for _, s := range settings {
 		cases = append(cases, d.cases[s]...)
@@ -50,8 +42,7 @@ func (d *decider) mean(l *Line, settings []Setting) (mean rank.Entry) {
 
 // ratio is the median of the ratios within a round.
 func (d *decider) ratio(l, other *Line, settings ...Setting) stats.Summary {
-	a, b, _ := d.pair(l, other, settings)
-	return a.Rates.Over(b.Rates)
+	return d.mean(l, settings).Rates.Over(d.mean(other, settings).Rates)
 }
 
 // over returns that ratio with its scope. It is nil unless both variants have the settings.
@@ -59,8 +50,7 @@ func (d *decider) over(l, other *Line, settings ...Setting) *Figure {
 	if !l.has(settings...) || !other.has(settings...) {
 		return nil
 	}
-	a, b, cases := d.pair(l, other, settings)
-	return newFigure(d.Run, l.Variant, other.Variant, a, b, cases...)
+	return newFigure(d.Run, l.Variant, other.Variant, d.mean(l, settings), d.mean(other, settings), d.casesOf(settings)...)
 }
 
 func newFigure(r *measured.Run, of, over string, a, b rank.Entry, cases ...rank.Case) *Figure {
@@ -217,8 +207,7 @@ func (d *decider) findLosses() {
 	rest := Only(d.all, func(b rank.Case) bool { return !slices.Contains(counted, b.Row) })
 	for _, l := range d.Lines {
 		if l.Family != d.Leader.Family && (l.Timestamps || !d.Timestamps) {
-			_, _, cases := d.pair(d.Leader, l, d.Choice.Basis)
-			ranked = append(ranked, each(d.Leader, l.Variant, cases)...)
+			ranked = append(ranked, each(d.Leader, l.Variant, d.casesOf(d.Choice.Basis))...)
 			others = append(others, each(d.Leader, l.Variant, rest)...)
 		}
 	}

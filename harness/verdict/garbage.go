@@ -38,7 +38,7 @@ func (d *decider) compareGarbage() {
 	moreBytes := twice(a.Bytes, b.Bytes) && math.Abs(a.Bytes-b.Bytes) >= leastBytes
 	morePauses := twice(a.Pauses/d.Gain.Median, b.Pauses) && max(a.Pauses, b.Pauses) >= LeastPauses // for each op
 	if moreBytes || morePauses {
-		d.Garbage = both[:]
+		d.Garbage, d.MoreBytes = both[:], moreBytes
 	}
 }
 

@@ -50,16 +50,17 @@ func storeRun(r *measured.Run, rows []measured.Row) *measured.Run {
 
 // StoreCases returns every case of the store stage as a run of its own, with all transaction lengths.
 func StoreCases(r *measured.Run) *measured.Run {
-	return storeRun(r, slices.Concat(r.Store, r.Lengths))
+	return storeRun(r, slices.Concat(r.StoreRun().Rows, r.Lengths))
 }
 
 // StoreCurve returns the store's scaling curves as a run of their own. It has no rows if r has no curve.
-// The highest point comes from the store stage and not from the final, so all points share their rounds.
+// A curve that lacks its highest point gets that from the store stage.
 func StoreCurve(r *measured.Run) *measured.Run {
 	rows := slices.Clone(r.Curve)
 	for _, row := range r.Store {
 		continues := func(c measured.Row) bool { return c.Variant == row.Variant && c.FullName() == row.FullName() }
-		if row.Threads <= r.Procs() && slices.ContainsFunc(r.Curve, continues) {
+		has := func(c measured.Row) bool { return c.Threads == row.Threads }
+		if row.Threads <= r.Procs() && slices.ContainsFunc(r.Curve, continues) && !slices.ContainsFunc(r.Curve, has) {
 			rows = append(rows, row)
 		}
 	}
@@ -73,8 +74,8 @@ func Sweeps(r *measured.Run, v *Verdict) []Sweep {
 	r = r.Without(r.Failed())
 	var list []Sweep
 	for _, more := range [][]Sweep{
-		sweeps(r, false), sweeps(StoreCases(r), false), sweeps(storeRun(r, r.Work), false),
-		sweeps(r.StoreRun(), true), sweeps(r, true),
+		sweeps(r, false), sweeps(StoreCases(r), false), sweeps(WorkCases(r), false),
+		sweeps(r.StoreRun(), true), sweeps(r, true), sweeps(PaddingCases(r), true),
 	} {
 		list = append(list, slices.DeleteFunc(more, func(w Sweep) bool {
 			return slices.ContainsFunc(list, func(have Sweep) bool { return have.Key == w.Key })

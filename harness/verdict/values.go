@@ -28,7 +28,7 @@ func (d *decider) decideValues() {
 	labels, rows := byValue(all, keys)
 	for _, label := range labels {
 		part := *d.Run
-		part.Stages = measured.Stages{Checks: part.Checks, Endurance: part.Endurance, Choices: part.Choices,
+		part.Stages = measured.Stages{Checks: part.Checks, Endurance: part.Endurance,
 			Busy: part.Busy, Unpinned: part.Unpinned && d.Swept, Facts: facts}
 		if part.Rows, part.Store = nil, rows[label]; d.Swept {
 			part.Rows, part.Store = rows[label], nil
@@ -37,6 +37,13 @@ func (d *decider) decideValues() {
 			d.Values, d.Choices = append(d.Values, v), append(d.Choices, v.Choices...)
 		}
 	}
+}
+
+// WorkCases returns the cases of the curve over work as a run of their own.
+func WorkCases(r *measured.Run) *measured.Run {
+	part := storeRun(r, r.Work)
+	part.Facts.Swept = oltp.WorkKey
+	return part
 }
 
 // At returns the speed-up of l at one of the values, or nil if that lacks l or the baseline.

@@ -23,10 +23,6 @@ type Verdict struct {
 	Rates   []Response        // that of any variant at each rate that the user has asked for, ascending
 	Reader  *measured.Row     // the case with the longest reader
 
-	RatesFromFinal bool    // each Line.Rate is at the machine's speed during the final
-	Drift          float64 // the highest ratio of a finalist's speeds in the store's two stages, or 0 if that is small
-	RatioDrift     float64 // likewise for the ratios between finalists, if their intervals show a change
-
 	Repeat            *Repeat // set if the intervals of the tied variants leave room for a lead that matters
 	CannotTell        bool    // that holds for Gain, or all variants are tied
 	FeaturedImprecise bool    // it holds for the tied variants of Featured
@@ -48,15 +44,22 @@ type Verdict struct {
 	WithXids *Figure // of OtherClass over Leader, if Timestamps is set
 	Worst    *Figure // the lowest of Leader over any other design in any case of Choice
 	Outside  *Figure // likewise in the other cases, if that is lower still
+	Alone    *Figure // like Gain, in one microbenchmark at its highest thread count
+	Headroom *Figure // of a manager that costs almost nothing over Leader
+	Padding  *Figure // of the autocommit pool with padding over that without
+
+	Steps        []*Figure // of each of [MainDesigns] over the one before it
+	KnowsWaiting bool      // the system reports CPU time, so a [Split] tells waiting from the manager's work
 
 	StoreCases []*Figure // each variant over the baseline in each case of the store stage, by ascending workers
 	StoreMeans []*Figure // the geometric means of those, for each number of workers that has several cases
 
 	WorkTies bool // WithWork shows no clear difference
 
-	Garbage []Garbage    // of Challenger and of the baseline, or nil if they are alike
-	Modes   []Mode       // only for a run of one variant
-	Changes []ModeChange // between those
+	Garbage   []Garbage    // of Challenger and of the baseline, or nil if they are alike
+	MoreBytes bool         // they differ in their bytes, and not only in their pauses
+	Modes     []Mode       // only for a run of one variant
+	Changes   []ModeChange // between those
 
 	CommitTimes []CommitTime  // for each case of the user's mix in the store, if the system reports CPU time
 	ManyCores   *OpenQuestion // for xbench predict
@@ -76,7 +79,7 @@ type Line struct {
 
 	Speedup   *Figure // over the baseline
 	Rate      float64 // in the scope of Speedup
-	Derived   bool    // Rate is scaled to the final, which this variant has not run
+	Split     *Split  // of the time that Rate gives a commit
 	Columns   map[Setting]*Figure
 	Client    *Response            // on the store, at the lowest rate
 	Responses map[float64]Response // by the rates that the user has asked for
@@ -88,7 +91,6 @@ type Line struct {
 	Folded     bool // the default variant of its design stands for it
 
 	means map[Setting]rank.Entry
-	final rank.Entry
 }
 
 // A Figure is the throughput of one variant divided by that of another, with the scope in which that ratio holds.
@@ -172,9 +174,6 @@ func (l *Line) Health() Status {
 
 // Eligible reports whether the variant may be recommended.
 func (l *Line) Eligible() bool { return !l.Failed && l.Health() != Grows && l.Health() != Stalls }
-
-// InFinal reports whether the variant's figure in the store is from the final.
-func (l *Line) InFinal() bool { return l.final.Rates != nil }
 
 // Line returns the line of a variant, or nil.
 func (v *Verdict) Line(variant string) *Line {

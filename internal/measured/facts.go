@@ -30,10 +30,14 @@ type RowFacts struct {
 	LagHasGaps bool `json:"-"`
 }
 
+// Plan is the revision of the rules that make stages of the flags.
+const Plan = 1
+
 // RunFacts say what a run measures, and how far it has come.
 type RunFacts struct {
 	Builds         []string `json:"builds,omitempty"`          // of xbench, that have measured for it; a resume may add one
 	Named          bool     `json:"named,omitempty"`           // the user has named the workloads of Rows
+	Brief          bool     `json:"brief,omitempty"`           // Rows has only the microbenchmarks of the slides
 	Paced          bool     `json:"paced,omitempty"`           // traces are replayed at a set pace
 	Costs          bool     `json:"costs,omitempty"`           // it is a run of -costs
 	PinningChecked bool     `json:"pinning_checked,omitempty"` // the harness has looked for variants that pinning slows
@@ -51,6 +55,10 @@ type RunFacts struct {
 	Procs int `json:"procs,omitempty"` // GOMAXPROCS during the measurements; see [Run.Procs]
 	// OwnVariants is set if the user has selected the variants.
 	OwnVariants bool `json:"own_variants,omitempty"`
+	// Omitted counts the built-in variants that the default selection has left out.
+	Omitted int `json:"omitted,omitempty"`
+	// Plan is the [Plan] of the release that began the run. Only [Resume] reads it.
+	Plan int `json:"plan,omitempty"`
 	// Baseline is the variant that the user has named as the base of all speed-ups, or "".
 	Baseline string `json:"baseline,omitempty"`
 	// Excluded has the variants that another file shows to violate the contract, such as that of a saved check.

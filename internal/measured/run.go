@@ -140,6 +140,9 @@ type Slice struct {
 	CPUs          int           `json:"cpus,omitempty"`   // that the workers shared, if they had less than one each
 	Capped        bool          `json:"capped,omitempty"` // the memory cap ended the window early
 
+	// Running is the mean number of CPUs that the process kept busy. It is 0 if that is unknown, and outside the store.
+	Running float64 `json:"running,omitempty"`
+
 	// Busy is set if other processes or the hypervisor took over a fifth of the CPUs around the time of the sample.
 	// See [RunFacts.MarksLoad].
 	Busy bool `json:"busy,omitempty"`

@@ -11,17 +11,18 @@ type Stages struct {
 	Checks    []Check     `json:"checks,omitempty"`
 	Endurance []Endurance `json:"endurance,omitempty"`
 	// Store has the benchmark cases on the MVCC store. They have their own mode and numbers of
-	// workers, and so are not among [Run.Rows].
+	// workers, and so are not among [Run.Rows]. Those of [Reference] ran on an unsafe manager that costs almost nothing.
 	Store []Row `json:"store,omitempty"`
-	// Lengths has the further cases of that stage, whose parameter ops gives the number of operations in
-	// a transaction. They are not part of the scorecard.
-	Lengths []Row `json:"lengths,omitempty"`
-	// Curve has the workloads of Store with fewer workers. These cases only show how the store scales.
+	// Curve has a workload of Store with several numbers of workers. These cases only show how the store scales.
 	Curve []Row `json:"curve,omitempty"`
-	// Work has one workload of Store with several values of its parameter work, for the variants of Final.
+	// Work has one workload of Store with several values of its parameter work.
 	Work []Row `json:"work,omitempty"`
-	// Final has new samples of the cases of Store, for the baseline and the variants that may be the fastest.
-	Final []Row `json:"final,omitempty"`
+	// Padding has the autocommit writes of epoch, first with and then without the padding of its pool.
+	Padding []Row `json:"padding,omitempty"`
+	// Lengths and Final are only in the files of releases up to 0.9.0. Lengths has cases of Store with other values of
+	// the parameter ops. Final has further samples of Store for some variants, which [Run.StoreRun] adds to theirs.
+	Lengths []Row `json:"lengths,omitempty"`
+	Final   []Row `json:"final,omitempty"`
 	// Clients has one case on the store for each variant, with the response times of single transactions.
 	// Each quantile is the median of that quantile in the samples.
 	Clients []Row `json:"clients,omitempty"`
@@ -36,8 +37,8 @@ type Stages struct {
 	Concluded bool `json:"concluded,omitempty"`
 
 	Facts RunFacts `json:"facts,omitzero"`
-	// Choices has the rankings of a concluded run, so that it keeps its verdict under later rules. The one among all
-	// variants comes first. A run without them is ranked when it is shown.
+	// Choices has the rankings of a concluded run, for scripts. The one among all variants comes first. No output
+	// reads them, because each ranks the samples anew.
 	Choices []Choice `json:"choices,omitempty"`
 }
 
@@ -55,7 +56,7 @@ type Choice struct {
 	Needed  int      `json:"needed"` // rounds for a decision
 }
 
-// A Stage takes samples on the store. Its cases are in fields of [Stages].
+// A Stage takes samples beside those of [Run.Rows]. Its cases are in fields of [Stages].
 type Stage struct {
 	Name      string // in a CSV table
 	Title     string
@@ -63,13 +64,14 @@ type Stage struct {
 	Lists     func(*Stages) []*[]Row
 }
 
-// StoreStages returns the stages on the store, in the order of a run.
+// StoreStages returns the stages on the store, and that of the padding.
 func StoreStages() []Stage {
 	return []Stage{
 		{"store", "store", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Store, &s.Lengths} }},
-		{"curve", "store with fewer workers", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Curve} }},
+		{"curve", "store by workers", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Curve} }},
 		{"clients", "response times", true, func(s *Stages) []*[]Row { return []*[]Row{&s.Clients} }},
 		{"work", "store with added work", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Work} }},
+		{"padding", "padding", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Padding} }},
 		{"final", "final", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Final} }},
 	}
 }
@@ -153,6 +155,15 @@ func (r *Run) StoreRun() *Run {
 	store := *r
 	store.Rows, store.Stages, store.Skipped = r.Store, Stages{Busy: r.Busy, Facts: r.Facts}, nil
 	store.Facts.Swept = "" // that fact is about Rows
+	if len(r.Final) > 0 {
+		store.Rows = slices.Clone(r.Store)
+	}
+	for _, more := range r.Final { // all variants of a case have equally many samples before these, so pairs stay pairs
+		same := func(row Row) bool { return row.Variant == more.Variant && row.Name() == more.Name() }
+		if i := slices.IndexFunc(store.Rows, same); i >= 0 {
+			store.Rows[i].Slices = slices.Concat(store.Rows[i].Slices, more.Slices)
+		}
+	}
 	return &store
 }
 

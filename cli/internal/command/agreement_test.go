@@ -47,7 +47,7 @@ func chosenInCSV(t *testing.T, table string) map[string][]string {
 //ci:skip race,fallbacks -- It only prints.
 func TestAllOutputsNameOneChoice(t *testing.T) {
 	for seed := range uint64(testsize.Pick(40, 1000)) {
-		r := scorecardtest.Random(seed, verdict.Finalists)
+		r := scorecardtest.Random(seed)
 		v := verdict.Decide(r)
 		r.Choices, r.Facts.Baseline = v.Choices, v.Lines[int(seed)%len(v.Lines)].Variant
 		page, err := report.New([]report.File{{Run: r}}, report.Options{})

@@ -32,7 +32,7 @@ func TestOneBaselineEverywhere(t *testing.T) {
 		expect("plot -kind scorecard -o p.svg"+flag, exit.OK)
 		expect("plot -o t.csv"+flag, exit.OK)
 		contains(t, testfile.Read(t, "r.md"), "speed-up over "+base)
-		contains(t, testfile.Read(t, "p.svg"), "Speed-up over "+base)
+		contains(t, testfile.Read(t, "p.svg"), "speed-up over "+base)
 		contains(t, testfile.Read(t, "t.csv"), ","+base+",1,")
 	}
 	if testfile.Read(t, file) != stored {
@@ -41,8 +41,8 @@ func TestOneBaselineEverywhere(t *testing.T) {
 	expect("report -baseline osic", exit.Usage, `-baseline "osic": name exactly one of epoch, rwmutex, sharded/shards=2`)
 	expect("plot -baseline osic -o p", exit.Usage, "name exactly one of")
 	expect("plot -baseline epoch", exit.Usage, "would overwrite")
-	expect(run+"-baseline sharded/shards=4", exit.OK, "speed-up over sharded/shards=4", "procarray")
-	expect(run+"-baseline nobody", exit.Usage, "name exactly one of")
+	expect(run+"-baseline sharded/shards=4", exit.OK, "speed-up over sharded/shards=4", "epoch", "add -variant all")
+	expect(run+"-baseline nobody", exit.Usage, `unknown variant "nobody"`)
 	expect(run+"-variant epoch -baseline rwmutex,sharded", exit.Usage, "name exactly one of")
 	expect("run -costs -baseline epoch", exit.Usage, "leave out -baseline")
 }

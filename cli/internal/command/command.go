@@ -108,7 +108,8 @@ func Execute(ctx context.Context, inv *base.Invocation) int {
 		ShortUsage: "xbench <command> [flags]",
 		ShortHelp:  "Measure and compare MVCC snapshot managers.",
 		LongHelp: `EXAMPLES
-  xbench run                      all variants, with a scorecard and a report, in under five minutes
+  xbench run                      one lock, shards and epochs: a verdict and five slides in a minute
+  xbench run -variant all         every design
   xbench run -quick               a short, less precise run
   xbench run -variant epoch -workload txn,mixed
   xbench run -with ./mine         also measure the manager that New in ./mine returns

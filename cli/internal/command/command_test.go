@@ -19,6 +19,7 @@ import (
 	"xidlab/harness/report/plot"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
+	"xidlab/harness/verdict"
 	"xidlab/internal/exit"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/testfile"
@@ -59,17 +60,13 @@ func TestRun(t *testing.T) {
 	out, log := succeed(t, brief(dir, "-workload", "txn,txn-snapshot/active=16,txn-snapshot/active=0", "-plots", "-details")...)
 	file := resultFile(t, dir)
 	contains(t, out, "txn (op: transaction)", "÷rwmutex", "allocs/op", "active=16", "Latencies of single calls", file, strings.TrimSuffix(file, ".json")+".bench")
-	for _, v := range variants.All {
-		contains(t, out, v.Name)
-	}
-	if !strings.Contains(log, "100%") && !strings.Contains(log, " after ") {
-		t.Errorf("no progress in the log: %q", log)
-	}
+	contains(t, out, verdict.MainDesigns...)
+	contains(t, log, "Expected duration: ")
 	r := loadRun(t, file)
 	if r.Partial || r.Finished.IsZero() || r.Seed != 1 || len(r.Command) == 0 || r.Command[0] != "xbench" {
 		t.Errorf("partial %v, finished %v, seed %d, command %q", r.Partial, r.Finished, r.Seed, r.Command)
 	}
-	if want := 3 + 3*len(variants.All); len(r.Rows) != want {
+	if want := 3 + 3*len(verdict.MainDesigns); len(r.Rows) != want {
 		t.Errorf("%d rows, want %d", len(r.Rows), want)
 	}
 	want := []string{"throughput-txn", "throughput-txn-snapshot", "cost-txn-snapshot", "overview", "scorecard"}
@@ -145,7 +142,7 @@ func TestImportAndReplay(t *testing.T) {
 		t.Errorf("exit code %d, output %s, log %q; want the trace alone", code, out, log)
 	}
 	r := loadRun(t, resultFile(t, results))
-	if want := 3 + len(variants.All); len(r.Rows) != want {
+	if want := 3 + len(verdict.MainDesigns); len(r.Rows) != want {
 		t.Errorf("%d rows, want %d", len(r.Rows), want)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"xidlab/internal/test/testfile"
 )
 
-// withFinal stores a default run from an idle machine. The workers of the store have waited for each other.
+// withFinal stores a default run of 0.9.0 from an idle machine. The workers of the store have waited for each other.
 // epoch is faster than rwmutex everywhere, except perhaps in the final.
 func withFinal(t *testing.T, speedInFinal float64, rounds int) string {
 	t.Helper()
@@ -25,6 +25,7 @@ func withFinal(t *testing.T, speedInFinal float64, rounds int) string {
 					row.Params...))
 			}
 		}
+		r.Store = append(r.Store, scorecardtest.Row(measured.Reference, "tpc-b", 2, 9, speedInFinal)) // no drift of the machine
 		for _, row := range slices.Concat(r.Store, r.Final) {
 			for i := range row.Slices {
 				row.Slices[i].Contamination = measured.Contamination{CoRun: 0.8, RunDelay: time.Millisecond}
@@ -34,20 +35,25 @@ func withFinal(t *testing.T, speedInFinal float64, rounds int) string {
 }
 
 func TestCompareReachesTheStore(t *testing.T) {
-	fast, slow, short := withFinal(t, 2, 30), withFinal(t, 0.1, 30), withFinal(t, 2, 3)
+	fast, slow := withFinal(t, 2, 30), withFinal(t, 0.1, 60)
+	short := storedThree(t, func(r *measured.Run) {
+		for i := range r.Store {
+			r.Store[i].Slices = r.Store[i].Slices[:3]
+		}
+	})
 	for _, c := range []struct {
 		args                 []string
 		code, lines, inStore int
 		samples              int // of the store's last case
 	}{
-		{[]string{"rwmutex", "epoch", "-in", fast}, exit.OK, 2, 2, 30},
-		{[]string{"rwmutex", "epoch", "-in", slow}, exit.Failed, 2, 2, 30},
+		{[]string{"rwmutex", "epoch", "-in", fast}, exit.OK, 2, 2, 39},
+		{[]string{"rwmutex", "epoch", "-in", slow}, exit.Failed, 2, 2, 69},
 		{[]string{"rwmutex", "epoch", "-in", slow, "-row", "Txn"}, exit.OK, 1, 0, 0},
-		{[]string{"sharded", "epoch", "-in", slow}, exit.OK, 2, 2, 9}, // sharded is no finalist
+		{[]string{"sharded", "epoch", "-in", slow}, exit.OK, 2, 2, 9}, // sharded has only the first samples
 		{[]string{"rwmutex", "epoch", "-in", short}, exit.Inconclusive, 2, 2, 3},
 		{[]string{"rwmutex", "epoch", "-in", short, "-row", "Txn"}, exit.OK, 1, 0, 0},
 		{[]string{"rwmutex", "epoch", "-in", short, "-row", "Ycsb|Tpc"}, exit.Inconclusive, 2, 0, 0},
-		{[]string{fast, slow}, exit.Failed, 6, 6, 30},
+		{[]string{fast, slow}, exit.Failed, 6, 6, 39},
 	} {
 		code, out, log := command(t, append([]string{"compare", "-json"}, c.args...)...)
 		got := compared{Store: new(compared)}

@@ -71,7 +71,7 @@ func TestNoOutputChangesAFigure(t *testing.T) {
 		if i == 0 {
 			seed = oneVariant
 		}
-		r := scorecardtest.Random(uint64(seed), verdict.Finalists)
+		r := scorecardtest.Random(uint64(seed))
 		r.Facts.Baseline = r.Rows[0].Variant
 		r.Facts.OwnVariants = true // or else a selection adds the lines that their default variant stands for
 		all := verdict.Variants(r)
@@ -130,7 +130,7 @@ func TestASelectionKeepsTheVerdict(t *testing.T) {
 		succeed(t, strings.Fields("plot "+filepath.ToSlash(rec.JSONPath())+" -o "+name+" "+flags)...)
 		return testfile.Read(t, name)
 	}
-	contains(t, drawn("a.svg", "-kind scorecard -variant sharded,epoch"), "Speed-up over rwmutex", "it has 1.50×")
+	contains(t, drawn("a.svg", "-kind scorecard -variant sharded,epoch"), "speed-up over rwmutex", "it has 1.50×")
 	slide := drawn("a.svg", "-kind scorecard -variant rwmutex,sharded")
 	if contains(t, slide, "Choose epoch", "Not shown: epoch."); strings.Contains(slide, ">epoch<") {
 		t.Error("the slide has a bar for epoch")

@@ -68,7 +68,7 @@ func TestPlotKinds(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"-kind", "pie", "-o", one, file}, `unknown kind of plot "pie"; choose from throughput, cost,`},
+		{[]string{"-kind", "pie", "-o", one, file}, `unknown kind of plot "pie"; choose from slide, throughput, cost,`},
 		{[]string{"-kind", "why", "-o", one, file}, "no data for a plot of why: measure them with xbench run -explain"},
 		{[]string{"-kind", "throughput,cost", "-o", one, file}, "there are 2 plots: name a folder"},
 		{[]string{"-o", one, file}, "select one plot with -kind"},

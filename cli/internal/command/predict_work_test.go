@@ -33,7 +33,7 @@ func TestPredictionWithWorkBeginsWithItsAnswer(t *testing.T) {
 		t.Fatalf("saved %q and %q", plots, saved)
 	}
 	svg := testfile.Read(t, plots[0])
-	contains(t, svg, ">PREDICTED throughput at 20 µs on lab<", ">ideal<", `viewBox="0 0 576 324"`)
+	contains(t, svg, ">PREDICTED at 20 µs on lab: rwmutex stops", ">ideal<", `viewBox="0 0 576 324"`)
 	words := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(svg, " "))
 	contains(t, strings.Join(words, " "), "rwmutex stops scaling at 1 core; epoch and epoch-tsc scale", "upper limit")
 	f, err := result.LoadEvidence(saved[0])

@@ -47,9 +47,10 @@ func TestRunResume(t *testing.T) {
 		from, to, want string
 		code           int
 	}{
-		"another machine":  {`"governor":"` + r.Env.Governor + `"`, `"governor":"other"`, "was started on another machine: governor: other, " + r.Env.Governor + "; start a new run here\n", exit.Environment},
-		"an older release": {`"counts_lag":true,`, "", "which measured differently: start a new run\n", exit.Usage},
-		"another command":  {`"run",`, `"jump",`, "which is not an xbench run command: start a new run\n", exit.Usage},
+		"another machine":      {`"governor":"` + r.Env.Governor + `"`, `"governor":"other"`, "was started on another machine: governor: other, " + r.Env.Governor + "; start a new run here\n", exit.Environment},
+		"the default of 0.9.0": {`"own_variants":true,"plan":1`, `"omitted":0`, "finish it with that release, or start a new run\n", exit.Usage},
+		"named cases of 0.9.0": {`"plan":1`, `"omitted":0`, "", exit.OK},
+		"another command":      {`"run",`, `"jump",`, "which is not an xbench run command: start a new run\n", exit.Usage},
 	} {
 		changed := filepath.Join(t.TempDir(), "run.json")
 		testfile.Write(t, changed, strings.Replace(text, c.from, c.to, 1))

@@ -4,10 +4,12 @@ import (
 	"archive/zip"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,8 +19,11 @@ import (
 	"xidlab/harness/check"
 	"xidlab/harness/measure/workloads"
 	"xidlab/harness/result"
+	"xidlab/harness/verdict"
 	"xidlab/internal/exit"
+	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
+	"xidlab/internal/test/enginetest"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
@@ -128,4 +133,51 @@ func TestCheckExcludesAVariant(t *testing.T) {
 	}
 	out, _ = succeed(t, "report", "-o", filepath.Join(dir, "report.md"), dir)
 	contains(t, out, "Not recommended: wrong violates the contract")
+}
+
+func TestDefaultRunEndsWithFiveSlides(t *testing.T) {
+	t.Chdir(t.TempDir())
+	expect := withRivals(t)
+	out := expect(oneSample+"-rows 1000 -endure 100ms -plots", exit.OK, "Further designs were not measured: add -variant all.", "-slides.pdf")
+	file := resultFile(t, "results")
+	stem := strings.TrimSuffix(file, ".json")
+	files, _ := filepath.Glob(stem + "*")
+	const want = "[-slide-1-choice.svg -slide-2-threads.svg -slide-3-time.svg -slide-4-padding.svg -slide-5-latency.svg -slides.pdf .bench .html .json]"
+	if got := strings.ReplaceAll(fmt.Sprint(files), stem, ""); got != want || !slices.Equal(loadRun(t, file).Variants(), verdict.MainDesigns) {
+		t.Errorf("the files are %s, and the output is\n%s", got, out)
+	}
+	pages := func(flags string) int {
+		expect("plot -o review.pdf"+flags, exit.OK)
+		return strings.Count(testfile.Read(t, "review.pdf"), "/Type /Page\n")
+	}
+	if pages("") != 5 || testfile.Read(t, "review.pdf") != testfile.Read(t, stem+"-slides.pdf") || pages(" -variant rwmutex,sharded") != 4 {
+		t.Error("plot draws other slides")
+	}
+	expect("predict -machine lab -variant rwmutex,epoch -workload session-guarded/work=20us", exit.OK)
+	if pages("") != 6 {
+		t.Error("a saved prediction is no sixth slide")
+	}
+}
+
+func TestWhichVariantsRun(t *testing.T) {
+	mine := variants.Variant{Name: "mine", New: variants.All[0].New}
+	stamps := variants.Variant{Name: "stamps", New: enginetest.Options{}.New}
+	for _, c := range []struct {
+		user        []variants.Variant
+		flags, want string
+		omitted     int
+	}{
+		{nil, "-baseline readview", "[rwmutex sharded epoch readview]", len(inspect.Own) - 4},
+		{nil, "-variant epoch", "[epoch]", 0},
+		{[]variants.Variant{mine}, "", "[rwmutex sharded epoch mine]", len(inspect.Own) - 3},
+		{[]variants.Variant{stamps}, "", "[rwmutex sharded epoch pipeline stamps]", len(inspect.Own) - 4},
+		{[]variants.Variant{mine}, "-variant all", "", 0},
+	} {
+		t.Chdir(t.TempDir())
+		withRivals(t, c.user...)(oneSample+"-plots=false -workload session-txn "+c.flags, exit.OK)
+		r := loadRun(t, resultFile(t, "results"))
+		if got := r.Variants(); fmt.Sprint(got) != c.want && (c.want != "" || len(got) != len(inspect.Own)+1) || r.Facts.Omitted != c.omitted {
+			t.Errorf("%q: %v, and %d omitted", c.flags, got, r.Facts.Omitted)
+		}
+	}
 }

@@ -26,8 +26,8 @@ func TestRunWithSessionsOnly(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect := withRivals(t)
 	const run = oneSample + "-plots=false -variant rwmutex,hekaton "
-	out := expect(run+"-endure 0 -rows 1000 -details", exit.OK, " leads: ", "hekaton cannot do Status",
-		"geometric mean of 11")
+	out := expect(run+"-endure 0 -rows 1000 -details -workload all", exit.OK, " leads: ", "hekaton cannot do Status",
+		"geometric mean of 2")
 	if !regexp.MustCompile(`hekaton +- +- +\??\d\S+ +\??\d\S+ +\??\d`).MatchString(out) || strings.Contains(out, "does not run") {
 		t.Errorf("want dashes for the check and alone, and no note for each workload:\n%s", out)
 	}

@@ -28,7 +28,7 @@ func TestOneWriter(t *testing.T) {
 	out := expect(oneSample+"-plots=false -variant rwmutex,one -threads 2 "+
 		"-workload session-txn -store -rows 1000 -endure 100ms -details",
 		exit.OK, "one allows one writer")
-	if !regexp.MustCompile(`\none +- +- +- +\??\d\S+ +\??\d\S+ .* MiB`).MatchString(out) {
+	if !regexp.MustCompile(`\none +- +\??\d\S+ +\??\d\S+ .* MiB`).MatchString(out) {
 		t.Errorf("want figures for sessions, store and endurance:\n%s", out)
 	}
 }

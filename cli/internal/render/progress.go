@@ -63,13 +63,15 @@ func (p *Progress) Stage(what string) {
 // Write erases the progress line, and writes text in its place.
 func (p *Progress) Write(text []byte) (int, error) { return p.Above(p.w).Write(text) }
 
-// Samples shows how many samples of a stage are taken. If the output is not a terminal, it writes one line, halfway.
-func (p *Progress) Samples(done, total int, left time.Duration, what string) {
+// Left shows the one line of a job whose remaining time is known. If the output is not a terminal, it writes a line
+// once a minute.
+func (p *Progress) Left(left time.Duration, doing string) {
+	elapsed := time.Since(p.began)
 	if p.columns > 0 {
-		p.show(done, total, left, what)
-	} else if p.quarters == 0 && 2*done >= total {
-		fmt.Fprintf(p.w, "  50%% after %s, about %s left\n", time.Since(p.began).Round(time.Second), left.Round(time.Second))
-		p.quarters = 2
+		p.Bar(float64(elapsed)/float64(elapsed+max(left, 1)), doing)
+	} else if time.Since(cmp.Or(p.shown, p.began)) >= time.Minute {
+		p.shown = time.Now()
+		fmt.Fprintf(p.w, "about %s left; %s\n", left.Round(time.Second), doing)
 	}
 }
 

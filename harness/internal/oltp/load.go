@@ -63,14 +63,6 @@ func (f preset) with(named parameter.Values) *Load {
 	return l
 }
 
-// WithLength returns the workload with n operations in each transaction.
-func (l *Load) WithLength(n int) *Load {
-	other := *l
-	other.length, other.named = n, maps.Clone(l.named)
-	other.named["ops"] = float64(n)
-	return &other
-}
-
 // WithWork returns the workload with so much CPU time added to each transaction.
 func (l *Load) WithWork(d time.Duration) *Load {
 	named := maps.Clone(l.named)
@@ -86,9 +78,6 @@ func (l *Load) OneByOne() *Load {
 	other.single = true
 	return &other
 }
-
-// Length returns the number of operations in a transaction. In tpc-b an operation is a deposit.
-func (l *Load) Length() int { return l.length }
 
 // Name returns the name in results, such as "tpc-b/rows=100000" or "ycsb-a/rows=100000/ops=10".
 func (l *Load) Name() string { return l.named.Name(l.family, l.Parameters()) }

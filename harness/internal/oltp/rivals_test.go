@@ -19,7 +19,7 @@ import (
 )
 
 var rivals = flag.String("rivals", "epoch,hekaton",
-	"BenchmarkRivals compares the first of these with the others, `VARIANT[@COMMIT],...`; free is an unsafe upper bound")
+	"BenchmarkRivals compares the first of these with the others, `VARIANT[@COMMIT],...`; floor is an unsafe upper bound")
 
 // BenchmarkRivals reports throughput ratios in the scorecard's six cases of the store. An iteration takes one
 // sample of each rival in each case, in random order. Each commit has its own process; see CONTRIBUTING.md.

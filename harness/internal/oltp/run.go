@@ -12,6 +12,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/internal/oltp/cpuwork"
+	"xidlab/harness/internal/oltp/floor"
 	"xidlab/harness/internal/workload"
 	"xidlab/harness/mvcc"
 )
@@ -38,6 +39,7 @@ type run struct {
 	pause   int64       // transactions of a worker between two yields
 	rounds  int         // of cpuwork.Compute, before each operation
 	held    *heldReader // or nil
+	lossy   bool        // its manager is the floor, which may lose updates
 	turn    *sync.Mutex // of the transactions that write; nil unless the manager allows only one
 
 	_         [128]byte
@@ -74,6 +76,7 @@ func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, er
 	}
 	opt := mvcc.Options{Stripes: stripes, Hints: l.hints, Intervals: true, Unlatched: true}
 	r := &run{load: l, store: mvcc.Open[int64](m, opt)}
+	_, r.lossy = m.(*floor.Manager)
 	if hasOneWriter(m) {
 		r.turn = new(sync.Mutex)
 	}
@@ -158,6 +161,9 @@ func (r *run) Finish() ([]workload.Metric, error) {
 		if held, err = r.endHeldReader(); err != nil {
 			return nil, err
 		}
+	}
+	if r.lossy {
+		return r.metrics(), nil
 	}
 	txn, err := r.store.Begin(mvcc.Snapshot)
 	if err != nil {

@@ -12,7 +12,6 @@ import (
 // A Matrix holds the cases of a run's headline mode.
 type Matrix struct {
 	Baseline string // the first measured one of [measured.RunFacts.Baseline], [measured.Baseline] and all variants
-	Default  string // the baseline if the user names none
 	Threads  []int  // the thread counts, ascending
 	cases    []Case
 }
@@ -44,7 +43,6 @@ func New(r *measured.Run) *Matrix {
 		if slices.ContainsFunc(rows, func(row *measured.Row) bool { return row.Variant == name }) {
 			m.Baseline = name
 		}
-		m.Default = cmp.Or(m.Default, m.Baseline)
 	}
 	for _, row := range rows {
 		i := slices.IndexFunc(m.cases, func(c Case) bool { return c.Row.Threads == row.Threads && c.Row.FullName() == row.FullName() })

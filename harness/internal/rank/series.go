@@ -1,5 +1,4 @@
-// Package rank compares variants by paired samples. It is the engine below the matrix of
-// harness/internal/summary and below the scorecard.
+// Package rank compares variants by paired samples. Package verdict decides by these comparisons.
 //
 // A run samples all variants of a case next to each other, in rounds. A speed-up is the median of
 // the ratios within a round, so a drift of the machine cancels.
@@ -35,23 +34,6 @@ func (s Series) Over(other Series) stats.Summary {
 		return stats.Summarize(ratios)
 	}
 	return stats.Summary{}
-}
-
-// Beats reports whether s is faster than other at this confidence, and by more than [Margin].
-func (s Series) Beats(other Series, confidence float64) bool {
-	ratios := s.Ratios(other)
-	if len(ratios) < stats.Need(confidence) {
-		return false
-	}
-	r := stats.SummarizeAt(ratios, confidence)
-	return r.Lo > 1 && r.Median > 1+Margin
-}
-
-// Outruns reports whether s is over [Margin] faster than other at this confidence. Unlike with Beats, the whole
-// interval must lie beyond the margin. So noise rarely breaks a tie whose true ratio is near the margin.
-func (s Series) Outruns(other Series, confidence float64) bool {
-	ratios := s.Ratios(other)
-	return len(ratios) >= stats.Need(confidence) && stats.SummarizeAt(ratios, confidence).Lo > 1+Margin
 }
 
 // Mean is the geometric mean of the parts. It has as many rounds as the shortest part. A longer

@@ -17,6 +17,7 @@ import (
 const (
 	BuiltinTrace  = replay.Builtin
 	Guarded       = "session-guarded" // it takes the parameters work and active
+	Every         = "all"             // stands for the defaults of a command, and for every microbenchmark in run
 	OldRows       = "old-rows"        // its setup is a million transactions
 	StalledVacuum = "stalled-vacuum"  // a benchmark of package gate/workloads
 
@@ -38,14 +39,13 @@ type Entry struct {
 	Name, Summary string
 	Load          workload.Load // nil for BuiltinTrace, which depends on -pace, and for those of the gate alone
 	Kind          measured.Kind
-	Scorecard     bool // it is no default workload, but the default run adds it for the scorecard
 	*group
 }
 
 // A group has what some entries share.
 type group struct {
 	Heading string // in xbench list
-	usual   bool   // run and check use it unless the user names workloads
+	usual   bool   // check uses it unless the user names workloads
 	only    Command
 	// refusals has the cause and the remedy for each command that cannot use the workloads. If only is set, its
 	// text is that for all other commands.
@@ -62,9 +62,8 @@ var (
 		Predict: "starts goroutines, which predict cannot simulate: measure it with xbench run, " +
 			"or predict " + Guarded + "/work=20us with your transaction's time",
 	}}
-	operations = &group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; " +
-		"old-rows and those below it also by default"}
-	levels = &group{refusals: map[Command]string{Gate: notGated},
+	operations = &group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs, by -workload all or when named"}
+	levels     = &group{refusals: map[Command]string{Gate: notGated},
 		Heading: "ON AN MVCC STORE, run only when named; -workload ssi (serializable snapshot isolation) selects all"}
 	scripts = &group{Heading: "ONLY FOR xbench check", usual: true, only: Check,
 		refusals: map[Command]string{Check: "makes random calls for the history checker: give it to xbench check"}}
@@ -72,20 +71,13 @@ var (
 		refusals: map[Command]string{Gate: "exists only as a Go benchmark: give it to xbench gate"}}
 )
 
-// scorecard has the single operations that the scorecard uses, and their kinds.
-var scorecard = map[string]measured.Kind{
-	OldRows: measured.KindCalls,
-
-	"txn-horizon/oldest=required": measured.KindCalls, "txn-horizon/oldest=active": measured.KindCalls,
-	"session-txn": measured.KindSessions, "session-guarded": measured.KindSessions,
-	"session-horizon": measured.KindHorizon,
+// kinds has those of the single operations that do not make plain calls.
+var kinds = map[string]measured.Kind{
+	"session-txn": measured.KindSessions, Guarded: measured.KindSessions, "session-horizon": measured.KindHorizon,
 }
 
-// curves has the microbenchmarks that a default run measures at all its thread counts.
-var curves = []string{"txn", "mixed", "session-guarded"}
-
-// HasCurve reports whether the workload is one of curves.
-func (e Entry) HasCurve() bool { return slices.Contains(curves, e.Name) }
+// IsOperation reports whether the workload is a single operation.
+func (e Entry) IsOperation() bool { return e.group == operations }
 
 // All returns the catalogue, in the order of xbench list.
 func All() (all []Entry) {
@@ -110,7 +102,7 @@ type summarized interface {
 
 func add[L summarized](all []Entry, g *group, loads ...L) []Entry {
 	for _, l := range loads {
-		all = append(all, Entry{l.Name(), l.Summary(), l, Facts(l).Kind, scorecard[l.Name()] != "", g})
+		all = append(all, Entry{l.Name(), l.Summary(), l, Facts(l).Kind, g})
 	}
 	return all
 }
@@ -126,7 +118,7 @@ func Facts(l workload.Load) measured.RowFacts {
 	if slices.ContainsFunc(workload.Stored(), func(mix *workload.Mix) bool { return mix.Name() == l.Name() }) {
 		return measured.RowFacts{Kind: measured.KindLevels}
 	}
-	return measured.RowFacts{Kind: cmp.Or(scorecard[l.Name()], scorecard[parameter.Base(l.Name())], measured.KindCalls)}
+	return measured.RowFacts{Kind: cmp.Or(kinds[parameter.Base(l.Name())], measured.KindCalls)}
 }
 
 // Refusal says why a command cannot use the workloads, and what to do instead. It is "" if the command can.

@@ -17,7 +17,7 @@ import (
 // A name selects one workload, a workload with parameters, or a family such as "txn-snapshot".
 func Choose(by Command, names []string) (chosen []Entry, err error) {
 	if len(names) == 0 {
-		return slices.DeleteFunc(All(), func(e Entry) bool { return !e.usual || e.Refusal(by) != "" }), nil
+		return usual(by, false), nil
 	}
 	if names, err = parameter.Expand(names, Names(func(Entry) bool { return true })); err != nil {
 		return nil, fmt.Errorf("workload %w", err)
@@ -37,6 +37,12 @@ func Choose(by Command, names []string) (chosen []Entry, err error) {
 		}
 	}
 	return chosen, nil
+}
+
+func usual(by Command, withOperations bool) []Entry {
+	return slices.DeleteFunc(All(), func(e Entry) bool {
+		return !e.usual && !(withOperations && e.IsOperation()) || e.Refusal(by) != ""
+	})
 }
 
 // spelled returns a name outside the store with its parameters as the catalogue writes them.
@@ -64,6 +70,9 @@ func ungated(name string) string {
 }
 
 func find(by Command, name string) ([]Entry, error) {
+	if name == Every {
+		return usual(by, by == Run), nil
+	}
 	if by == Gate {
 		if why := ungated(name); why != "" {
 			return nil, fmt.Errorf("workload %q %s; the gate takes only the parameters rows=%d and workers=%d",

@@ -18,11 +18,14 @@ type barLayout struct {
 }
 
 var (
-	largeBars = &barLayout{width: 680, row: 24, text: 13, value: 62} // for one panel on a slide
-	pageBars  = &barLayout{width: 900, row: 17, text: 11, value: 54} // for the same on a page
-	phoneBars = &barLayout{width: inlineWidth - 4, row: 13, text: 9.5, value: 46}
-	smallBars = &barLayout{width: groupedWidth, row: 14, text: 10, value: 42}
+	largeBars  = &barLayout{width: 680, row: 24, text: 13, value: 62} // for one panel on a slide
+	pageBars   = &barLayout{width: 900, row: 17, text: 11, value: 54} // for the same on a page
+	phoneBars  = &barLayout{width: inlineWidth - 4, row: 13, text: 9.5, value: 46}
+	reviewBars = &barLayout{row: 15, text: 10.5, value: 44} // for a slide of the review, or a part of one
+	smallBars  = &barLayout{width: groupedWidth, row: 14, text: 10, value: 42}
 )
+
+const tallestRow = vg.Length(48)
 
 // logBars reports whether the bars start at 1 on a log scale. They start at 0 on a linear scale as long as that
 // leaves the bar of 1 legible. The scorecard's figure is always linear, or its losers would have the longest bars.
@@ -72,7 +75,11 @@ func barLabel(l line) string {
 }
 
 func (c *Chart) drawBars(dc draw.Canvas, in *inline) {
-	row := dc.Size().Y / c.barRows()
+	if c.stacked {
+		c.drawStacked(dc, in)
+		return
+	}
+	row := min(dc.Size().Y/c.barRows(), tallestRow)
 	for _, p := range c.panels {
 		dc.Min.Y = dc.Max.Y - row*vg.Length(len(p.lines)+c.barHeads())
 		plotter{c, p, in}.bars(dc, row)

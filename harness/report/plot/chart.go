@@ -30,7 +30,6 @@ type Chart struct {
 	title, subtitle string
 	caption         []string
 	caveats         []string // the sentences of caption that apply to other charts too
-	closing         string   // the last caveat, so that a caption that is cut loses it first
 	summary         string   // for the alt text, a sentence
 	figure          figure
 	xLabel, yLabel  string
@@ -42,6 +41,7 @@ type Chart struct {
 	categories      []string   // of a dot plot, where x is the index; see dots
 	grouped         bool       // a dot plot in landscape format; see drawGrouped
 	bars            *barLayout // of a landscape format with bars, or nil
+	stacked         bool       // the categories of its bars follow each other; see drawStacked
 	keyed           bool       // the lines converge, so a legend names them instead of labels at their ends
 	low             bool       // in a page, its panel is low enough for the first screen of a phone
 	total           string     // the category that summarizes the others, or ""
@@ -52,6 +52,9 @@ type Chart struct {
 	columns         int
 	slideDPI        int    // or 0 if it is no slide
 	asSlide         *Chart // if not nil, what a slide shows instead
+	review          bool   // it is a slide in every file
+	beside          *Chart // if not nil, a second part on the right, which has no title or caption
+	head            string // above each of two parts
 
 	toLog func(*Chart) // if not nil, turns a copy of linear bars into what [Select] returns for the suffix -log
 }
@@ -65,6 +68,7 @@ type figure struct {
 	order int                    // 1: higher is better, -1: lower, 0: neither
 	floor float64                // on a logarithmic axis, what is less is drawn apart, as 0; 0: there is nothing less
 	rules []rule
+	over  string // the variant that divides its ratios, or ""
 }
 
 // A rule is a value that the figures are to be read by.
@@ -78,13 +82,13 @@ var formats = []string{"svg", "png"}
 
 // Encode draws the chart in the format "svg", "png" or "pdf". The output is deterministic.
 func (c *Chart) Encode(format string) ([]byte, error) {
+	c = c.inFile()
 	w, h := c.size()
 	var canvas vg.CanvasWriterTo
 	var out bytes.Buffer
 	switch format {
 	case "pdf":
-		err := c.writePDF(&out)
-		return out.Bytes(), err
+		return PDF(c)
 	case "svg":
 		canvas = vgsvg.New(w, h)
 	case "png":
@@ -181,14 +185,42 @@ func (c *Chart) draw(dc draw.Canvas) {
 		bottom += style.FontExtents().Height
 	}
 	dc = draw.Crop(dc, 0, 0, bottom+4-dc.Min.Y, y-8-dc.Max.Y)
+	c.drawParts(dc, nil)
+}
+
+const partsGap, headHeight = vg.Length(20), vg.Length(18)
+
+// Parts returns the chart, and the one beside it if there is one.
+func (c *Chart) Parts() []*Chart {
+	return slices.DeleteFunc([]*Chart{c, c.beside}, func(part *Chart) bool { return part == nil })
+}
+
+// drawParts divides the width in the proportion of what the parts need. in is nil for a file.
+func (c *Chart) drawParts(dc draw.Canvas, in *inline) {
+	if c.beside == nil {
+		c.drawData(dc, in)
+		return
+	}
+	left, _ := c.leastSize(dc.Size().X / 2)
+	right, _ := c.beside.leastSize(dc.Size().X / 2)
+	middle := dc.Size().X * left / (left + right)
+	style := words(axisSize, ink, true)
+	style.YAlign = draw.YTop
+	for i, area := range []draw.Canvas{draw.Crop(dc, 0, middle-partsGap/2-dc.Size().X, 0, 0), draw.Crop(dc, middle+partsGap/2, 0, 0, 0)} {
+		area.FillText(style, vg.Point{X: area.Min.X, Y: area.Max.Y}, c.Parts()[i].head)
+		c.Parts()[i].drawData(draw.Crop(area, 0, 0, 0, -headHeight), in)
+	}
+}
+
+func (c *Chart) drawData(dc draw.Canvas, in *inline) {
 	if c.grouped {
-		c.drawGrouped(dc, nil)
+		c.drawGrouped(dc, in)
 		return
 	}
 	if c.categories != nil || c.keyed {
-		dc = c.legend(dc, func(l line) pens { return pensOf(l.look) })
+		dc = c.legend(dc, plotter{chart: c, in: in}.pens)
 	}
-	c.drawPanels(dc, c.panels, c.columns, nil)
+	c.drawPanels(dc, c.panels, c.columns, in)
 }
 
 // drawPanels draws panels in so many columns. Where in is not nil, they are drawn

@@ -15,11 +15,12 @@ import (
 	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/internal/parameter"
 )
 
 // Charts returns the plots of a run, for each of the [Kinds] that the run has data for. It ignores
 // benchmark cases without samples, so a run without samples has no plots.
-func Charts(r *measured.Run) []*Chart { return newDrawing(r).charts() }
+func Charts(r *measured.Run) []*Chart { return newDrawing(r).charts(Kinds()) }
 
 // ForPage is like [Charts], but returns a smaller set for an HTML page. The throughput and cost
 // plots show only the headline mode (see [measured.ModeRank]). A
@@ -29,21 +30,41 @@ func ForPage(r *measured.Run, variants []string) []*Chart {
 	d := newDrawing(r)
 	d.looks = assignLooks(variants, variantsOf(r))
 	d.page = true
-	return d.charts()
+	return d.charts(Kinds())
 }
 
-func (d *drawing) charts() (charts []*Chart) {
-	for _, k := range Kinds() {
+// Slides returns the charts of the kind [Review], without the cost of the others.
+func Slides(r *measured.Run) []*Chart { return newDrawing(r).charts(Kinds()[:1]) }
+
+func (d *drawing) charts(kinds []Kind) (charts []*Chart) {
+	for _, k := range kinds {
 		for _, c := range k.draw(d) {
 			c.Kind = k.Name
-			if d.labelModels(c); c.closing != "" {
-				c.caveat(c.closing)
-			}
+			d.labelModels(c)
+			d.noteSelected(c)
 			charts = append(charts, c)
 		}
 	}
 	slices.SortStableFunc(charts, func(a, b *Chart) int { return cmp.Compare(d.rank(a.Workload), d.rank(b.Workload)) })
 	return charts
+}
+
+// shows reports whether the chart has a variant, with any parameters, as a line or as the divisor of its ratios.
+func (c *Chart) shows(variant string) bool {
+	isIt := func(name string) bool { // a label may go on with a parameter or a remark
+		return name == variant || c.Kind == "sweep" && parameter.Base(strings.FieldsFunc(name, isSeparator)[0]) == parameter.Base(variant)
+	}
+	return slices.ContainsFunc(c.Series(), func(s series) bool { return isIt(s.Name) }) || c.figure.over == variant
+}
+
+func isSeparator(r rune) bool { return r == ',' || r == ' ' }
+
+// noteSelected names the variants that the user has selected, and that a chart of variants lacks.
+func (d *drawing) noteSelected(c *Chart) {
+	absent := verdict.Only(d.run.Facts.Shown, func(v string) bool { return !c.shows(v) && !strings.Contains(c.caption[0], v) })
+	if len(absent) > 0 && !c.review && !c.verdicts && !strings.Contains(c.title, absent[0]) {
+		c.caveat("Not shown: " + format.List(absent, "and") + ".")
+	}
 }
 
 // labelModels says in the caption which variants are models or have failed, as a plot is shared on its own.

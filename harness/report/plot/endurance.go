@@ -21,10 +21,6 @@ var enduranceSeries = []timeSeries{
 		func(v measured.Interval) float64 { return v.Rate / 1e6 }},
 	{lagSeries, "Horizon lag", "The largest in each interval. A faster variant runs more transactions in the same delay.", figure{text: plain, name: "million transactions", order: -1},
 		func(v measured.Interval) float64 { return float64(v.LagTransactions) / 1e6 }},
-	{"tail", "p99.9 latency", "Of the transactions that ended in each interval.", figure{text: duration, name: "time per transaction", log: true, order: -1},
-		func(v measured.Interval) float64 { return max(v.P999, 1) }},
-	{"max", "Maximum latency", "Of the transactions that ended in each interval.", figure{text: duration, name: "time per transaction", log: true, order: -1},
-		func(v measured.Interval) float64 { return max(v.Max, 1) }},
 }
 
 // endurance draws each figure against time, with a line for each variant.
@@ -58,6 +54,9 @@ func (d *drawing) endurance() (charts []*Chart) {
 		c.arrange()
 		d.caption(c, s.method)
 		noteLagInDoubt(c, omitted)
+		charts = append(charts, c)
+	}
+	if c := d.tails(); c != nil {
 		charts = append(charts, c)
 	}
 	return charts

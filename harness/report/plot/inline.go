@@ -22,7 +22,10 @@ import (
 // native tooltips. All element ids start with id, which must be unique in the page. The output is
 // deterministic.
 func (c *Chart) Inline(id string) (string, error) {
-	if c.bars == largeBars {
+	if c.review {
+		return c.inlineParts(id)
+	}
+	if c.bars == largeBars || c.bars == reviewBars {
 		return c.inLayout(phoneBars).InlineWide(id)
 	}
 	if len(c.panels) == 1 {
@@ -41,6 +44,23 @@ func (c *Chart) Inline(id string) (string, error) {
 	return b.String(), nil
 }
 
+// inlineParts draws the parts of a slide below each other.
+func (c *Chart) inlineParts(id string) (all string, err error) {
+	for i, part := range c.Parts() {
+		alone := *part
+		alone.review = false
+		svg, err := alone.Inline(fmt.Sprint(id, "-", i+1))
+		if err != nil {
+			return "", err
+		}
+		if c.beside != nil {
+			all += "<p>" + html.EscapeString(part.head) + "</p>\n"
+		}
+		all += svg
+	}
+	return all, nil
+}
+
 // The size of a panel in a page, in the units of its viewBox.
 const (
 	inlineWidth  = vg.Length(280)
@@ -51,6 +71,11 @@ const (
 // InlineWide is [Chart.Inline] in landscape format: one svg with all panels, legible at 800 CSS pixels
 // or wider. It returns "" for a chart that has no such layout.
 func (c *Chart) InlineWide(id string) (string, error) {
+	if c.review {
+		const width, height = 640, 190
+		_, h := c.leastSize(width)
+		return c.inlineSVG(id, c.title, c.Alt(), width, max(h+headHeight, height), c.drawParts)
+	}
 	if !c.grouped {
 		return "", nil
 	}

@@ -16,6 +16,7 @@ type Kind struct {
 // Kinds returns all kinds, in the order in which [Charts] draws them.
 func Kinds() []Kind {
 	return []Kind{
+		{Review, "the five slides of a default run, from slide-1-choice to slide-5-latency", (*drawing).review},
 		{"throughput", "throughput against threads", each((*drawing).throughput)},
 		{"cost", "time per op against open transactions", each((*drawing).cost)},
 		{"latency", "latency of manager calls by percentile", each((*drawing).latency)},
@@ -27,12 +28,12 @@ func Kinds() []Kind {
 		{"corun", "CPU share of the threads, which reveals external load", (*drawing).corun},
 		{"costs", "costs as multiples of their performance targets, from a run with -costs", (*drawing).costs},
 		{"overview", "speed-up of every variant over the baseline on every workload", (*drawing).overview},
-		{"scaling", "throughput in the store against workers; the main plot on four CPUs or more", (*drawing).scaling},
+		{"scaling", "throughput in the store against workers, on three CPUs or more", (*drawing).scaling},
 		{"store", "speed-up on each workload of the store stage", (*drawing).store},
 		{"length", "speed-up in the store against the operations in a transaction", (*drawing).length},
 		{"sweep", "throughput and speed-up against a parameter, such as sweep-shards", (*drawing).sweep},
 		{"reader", "memory, old versions and throughput beside a reader that stays open", (*drawing).reader},
-		{"endurance", "heap, throughput, horizon lag and tail latency against time", (*drawing).endurance},
+		{"endurance", "heap, throughput and horizon lag against time, and latency by percentile", (*drawing).endurance},
 		{"scorecard", "the speed-up over the baseline that decides the ranking; fits a slide", (*drawing).scorecard},
 	}
 }

@@ -49,7 +49,7 @@ costs-epoch: time per operation as a multiple of the target; to pass, at most 1 
 // TestEveryKindIsDrawn: a run with figures for all has a picture of each kind, and none
 // is drawn twice.
 func TestEveryKindIsDrawn(t *testing.T) {
-	staged, err := Select(Charts(scorecardtest.Run(scorecardtest.Three()...)), "store", "length", "sweep", "endurance")
+	staged, err := Select(Charts(scorecardtest.Run(scorecardtest.Three()...)), "store", "length", "sweep", "endurance", Review)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -197,7 +197,7 @@ func TestSelect(t *testing.T) {
 		{[]string{"horizon", "trace"}, "trace-shop horizon", ""},
 		{[]string{"trace", "trace-shop"}, "trace-shop", ""},
 		{[]string{"trace-shop-log"}, "trace-shop-log", ""},
-		{[]string{"pie"}, "", `unknown kind of plot "pie"; choose from throughput, cost, latency, response, trace, why, horizon, memory, corun, costs`},
+		{[]string{"pie"}, "", `unknown kind of plot "pie"; choose from slide, throughput, cost, latency, response, trace, why, horizon, memory, corun, costs`},
 		{[]string{"horizon", ""}, "", `unknown kind of plot ""`},
 	} {
 		got, err := Select(charts, c.names...)

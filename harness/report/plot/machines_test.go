@@ -98,7 +98,7 @@ func TestEveryKindKeepsItsWholeCaption(t *testing.T) {
 }
 
 func TestStoreHasACurve(t *testing.T) {
-	if _, err := Select(machines()[1], "scaling"); err == nil || !strings.Contains(err.Error(), "four CPUs") {
+	if _, err := Select(machines()[1], "scaling"); err == nil || !strings.Contains(err.Error(), "three CPUs") {
 		t.Errorf("with one CPU: %v", err)
 	}
 	for _, cpus := range []int{12, 64, 192} {

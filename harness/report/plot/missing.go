@@ -47,6 +47,7 @@ func missing(charts []*Chart, name string) error {
 
 // wanting has the command that measures each kind.
 var wanting = map[string]string{
+	Review:       "measure two variants or more with xbench run, without named workloads",
 	"throughput": "measure it with xbench run -workload WORKLOAD",
 	"cost":       "measure it with xbench run -workload txn-snapshot",
 	"latency":    "measure it with xbench run -workload WORKLOAD (on the store, use -rate 200k and the kind response)",
@@ -58,7 +59,7 @@ var wanting = map[string]string{
 	"corun":      "on Linux, measure it with xbench run -workload txn -threads 2",
 	"costs":      "measure them with xbench run -costs",
 	"overview":   "measure two variants or more with xbench run -workload txn",
-	"scaling":    "measure it with xbench run, on four CPUs or more",
+	"scaling":    "measure it with xbench run, on three CPUs or more",
 	"store":      "measure two variants or more with xbench run -store",
 	"length":     "measure two variants or more with xbench run -workload ycsb-a/ops=1,ycsb-a/ops=16",
 	"sweep":      "measure several values of a parameter, as with xbench run -duration 20s ",

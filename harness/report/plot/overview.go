@@ -1,11 +1,11 @@
 package plot
 
 import (
-	"fmt"
 	"slices"
+	"strings"
 
-	"xidlab/harness/internal/summary"
 	"xidlab/harness/verdict"
+	"xidlab/harness/verdict/scorecard"
 	"xidlab/internal/format"
 )
 
@@ -18,29 +18,22 @@ func (d *drawing) store() []*Chart {
 	first := v.StoreCases[0]
 	c := speedupChart("store", first.Over, "throughput ratio", first.Cases[0].Mode())
 	var samples []int
-	var finalists []string
 	for _, f := range slices.Concat(v.StoreCases, v.StoreMeans) {
 		if verdict.Hidden(d.run, f.Of) {
 			continue
 		}
 		workload := f.Cases[0].FullName()
 		if len(f.Cases) > 1 {
-			workload, c.total = summary.Mean, summary.Mean
+			workload, c.total = verdict.Mean, verdict.Mean
 		}
-		if samples = append(samples, f.N); v.Line(f.Of).InFinal() && !slices.Contains(finalists, f.Of) {
-			finalists = append(finalists, f.Of)
-		}
+		samples = append(samples, f.N)
 		c.dot(format.Plural(f.Cases[0].Threads, "thread"), workload, f.Of, d.looks[f.Of],
 			point{y: f.Median, lo: f.Lo, hi: f.Hi, hollow: f.Unreliable})
 	}
 	if len(samples) == 0 {
 		return nil
 	}
-	note := medianOf(slices.Min(samples), slices.Max(samples), "paired samples")
-	if len(finalists) > 0 {
-		note += " The figures of " + format.List(finalists, "and") + " are from the final."
-	}
-	d.caption(c, note)
+	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples"))
 	charts := c.dotted("workload")
 	for _, c := range charts {
 		c.title, c.bars = c.title+" in the store", smallBars
@@ -65,15 +58,15 @@ func speedupChart(name, baseline, subtitle, mode string) *Chart {
 	return c
 }
 
-// overview draws the speed-ups of package summary. It needs two variants.
+// overview draws the speed-ups of the matrix. It needs two variants.
 func (d *drawing) overview() []*Chart {
-	s := summary.New(d.whole)
+	s := verdict.NewMatrix(d.whole)
 	if s == nil {
 		return nil
 	}
 	c := speedupChart("overview", s.Baseline, "throughput ratio, log scale", s.Mode)
 	var samples []int
-	add := func(p summary.Panel, of summary.Case) {
+	add := func(p verdict.Panel, of verdict.Case) {
 		for v, cell := range of.Cells {
 			x, variant := cell.Speedup, s.Variants[v]
 			if x.N > 0 && variant != s.Baseline && !verdict.Hidden(d.run, variant) {
@@ -91,17 +84,11 @@ func (d *drawing) overview() []*Chart {
 	if len(samples) == 0 {
 		return nil
 	}
-	omitted := ""
 	for _, p := range s.Panels {
-		if p.Common < 2 || s.Run.Facts.Swept != "" { // a sweep has no mean
-			continue
-		}
-		add(p, p.Overall)
-		c.total = p.Overall.Workload
-		if p.Common < len(p.Cases) {
-			omitted += fmt.Sprintf(" With %s, the mean covers the %d workloads that every variant ran.", format.Plural(p.Threads, "thread"), p.Common)
+		if add(p, p.Mean); p.Mean.Cells != nil {
+			c.total = verdict.Mean
 		}
 	}
-	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+" Bars start at 1×."+omitted)
+	d.caption(c, strings.TrimSpace(medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+" Bars start at 1×. "+scorecard.MeanNote(s)))
 	return c.dotted("workload")
 }

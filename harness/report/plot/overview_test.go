@@ -12,7 +12,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/recorder"
 
-	"xidlab/harness/internal/summary"
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
 	"xidlab/internal/test/scorecardtest"
@@ -20,9 +20,9 @@ import (
 
 func TestOverviewShowsTheSummary(t *testing.T) {
 	r := sampleRun(1, 2)
-	c, s := only(Charts(r), "overview")[0], summary.New(r)
+	c, s := only(Charts(r), "overview")[0], verdict.NewMatrix(r)
 	for i, p := range s.Panels {
-		for _, of := range append(p.Cases, p.Overall) {
+		for _, of := range append(p.Cases, p.Mean) {
 			for v := 1; v < len(s.Variants); v++ {
 				got, want := at(t, c, i, s.Variants[v], of.Workload), of.Cells[v].Speedup
 				if got.y != want.Median || got.lo != want.Lo || got.hi != want.Hi || got.hollow != of.Cells[v].Unreliable {
@@ -80,7 +80,7 @@ func TestEachChartHasOneDenominator(t *testing.T) {
 	designs := append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 8, Trace: 3, Store: 1.5})
 	r := scorecardtest.Run(designs...)
 	for name, want := range map[string]string{
-		"scorecard":       "Speed-up over rwmutex: epoch 1.5× sharded 1.25× rwmutex 1×",
+		"scorecard":       "Choose epoch: it has 1.50× the throughput of rwmutex: epoch 1.5× sharded 1.25× rwmutex 1×",
 		"length-rival":    "Speed-up over sharded by transaction length: rwmutex 0.8× epoch 1.2× epoch-tsc 1.2×",
 		"length-baseline": "Speed-up over rwmutex by transaction length: sharded 1.25× epoch 1.5× epoch-tsc 1.5×",
 	} {

@@ -1,8 +1,8 @@
 package plot
 
 import (
+	"bytes"
 	"image/color"
-	"io"
 	"math"
 	"slices"
 	"strings"
@@ -18,25 +18,35 @@ import (
 	"gonum.org/v1/plot/vg/recorder"
 )
 
-// writePDF replays the drawing of the chart on a PDF page. The PDF canvas of gonum fails on bold text, and
-// garbles characters outside ASCII, such as × and µ.
-func (c *Chart) writePDF(out io.Writer) error {
-	w, h := c.size()
-	var drawn recorder.Canvas
-	c.draw(draw.NewCanvas(&drawn, w, h))
-
-	doc := fpdf.NewCustom(&fpdf.InitType{UnitStr: "pt", Size: fpdf.SizeType{Wd: w.Points(), Ht: h.Points()}})
+// PDF returns a document with a page for each of one or more charts. All pages have the size of the first, so several
+// charts must be slides.
+//
+// It replays their drawing. The PDF canvas of gonum fails on bold text, and garbles characters outside ASCII, such as
+// × and µ.
+func PDF(charts ...*Chart) ([]byte, error) {
+	width, height := charts[0].inFile().size()
+	doc := fpdf.NewCustom(&fpdf.InitType{UnitStr: "pt", Size: fpdf.SizeType{Wd: width.Points(), Ht: height.Points()}})
 	doc.SetCatalogSort(true) // with the fixed dates, this makes the output deterministic
 	doc.SetCreationDate(time.Unix(0, 0).UTC())
 	doc.SetModificationDate(time.Unix(0, 0).UTC())
 	doc.AddUTF8FontFromBytes("sans", "", slices.Clone(liberationsansregular.TTF)) // fpdf writes to them
 	doc.AddUTF8FontFromBytes("sans", "B", slices.Clone(liberationsansbold.TTF))
-	doc.AddPage()
-	page := pdfPage{doc, h.Points()}
-	for _, action := range drawn.Actions {
-		page.do(action)
+	for _, c := range charts {
+		c = c.inFile()
+		w, h := c.size()
+		var drawn recorder.Canvas
+		c.draw(draw.NewCanvas(&drawn, w, h))
+		doc.AddPage()
+		doc.TransformBegin()
+		doc.TransformScaleXY(float64(100*width/w), 0, 0)
+		for _, action := range drawn.Actions {
+			pdfPage{doc, h.Points()}.do(action)
+		}
+		doc.TransformEnd()
 	}
-	return doc.Output(out)
+	var out bytes.Buffer
+	err := doc.Output(&out)
+	return out.Bytes(), err
 }
 
 // A pdfPage counts y from the top, and a canvas counts it from the bottom.

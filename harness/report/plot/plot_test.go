@@ -70,7 +70,7 @@ corun: smallest CPU share of any thread; higher is better (pinned, gc off)
 overview: throughput ratio, log scale; higher is better (pinned, gc off)
   [1 thread] sharded:xxxxxx epoch-ordered:xxxxxx
   [4 threads] sharded:xxxxxx epoch-ordered:xxxxxx
-scorecard: throughput ratio on 2 CPUs; higher is better
+scorecard: speed-up over rwmutex on 2 CPUs; higher is better
   [] epoch-ordered:x sharded:x rwmutex:x
 `
 	if got := outline(Charts(sampleRun(1, 2, 4))); got != want {

@@ -20,7 +20,7 @@ const coincide = 1.05
 func predictedSlide(page Chart, f *evidence.File, looks map[string]look) *Chart {
 	m := scaling.Lead(f, page.Workload)
 	c := &page
-	c.title, c.subtitle, c.columns = "PREDICTED throughput "+scaling.Conditions(m), scaling.Finding(m), 1
+	c.title, c.subtitle, c.columns = "PREDICTED "+scaling.Conditions(m)+": "+scaling.Finding(m), "throughput; higher is better", 1
 	c.yLabel = "million " + m.Curves[0].Unit + "s per second"
 	lines, others := merged(predictedLines(m, looks))
 	c.panels = []panel{{lines: append([]line{ideal(m)}, lines...)}}

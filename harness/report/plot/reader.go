@@ -90,7 +90,7 @@ func (d *drawing) readerHeap() []*Chart {
 	for _, p := range c.panels {
 		slices.SortStableFunc(p.lines, func(a, b line) int { return cmp.Compare(a.points[0].y, b.points[0].y) })
 	}
-	d.caption(c, "Medians of the samples. "+colourNote(v))
+	d.caption(c, "Medians of the samples.")
 	noteFailed(c, failedIn(v))
 	return c.dotted("figure")
 }

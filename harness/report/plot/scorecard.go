@@ -12,7 +12,7 @@ import (
 
 // speedups is the figure of a chart of throughput ratios.
 func speedups(over string) figure {
-	return figure{text: func(y float64) string { return plain(y) + "×" }, name: "speed-up over " + over, fixed: true, order: 1, rules: []rule{{1, over}}}
+	return figure{text: func(y float64) string { return plain(y) + "×" }, name: "speed-up over " + over, fixed: true, order: 1, rules: []rule{{1, over}}, over: over}
 }
 
 // scorecard draws the short table: each variant's deciding figure over that of the baseline. It needs two variants,
@@ -25,11 +25,11 @@ func (d *drawing) scorecard() []*Chart {
 		return d.modes(v)
 	}
 	c := &Chart{
-		Name: "scorecard", title: "Speed-up over " + v.Baseline, subtitle: "throughput ratio; higher is better",
+		Name: "scorecard", title: scorecard.ChoiceTitle(v), subtitle: "speed-up over " + v.Baseline + "; higher is better",
 		yLabel: "speed-up over " + v.Baseline, grouped: true, bars: largeBars, figure: speedups(v.Baseline),
 	}
 	if v.Gain != nil {
-		c.subtitle = "throughput ratio " + scorecard.Conditions(v.Gain) + "; higher is better"
+		c.subtitle = "speed-up over " + v.Baseline + " " + scorecard.Conditions(v.Gain) + "; higher is better"
 	}
 	for _, l := range v.Standings {
 		if f := l.Speedup; f != nil {
@@ -43,8 +43,7 @@ func (d *drawing) scorecard() []*Chart {
 	if len(firstLines(c.panels)) < 2 {
 		return nil
 	}
-	d.caption(c, "Whiskers: 95 % confidence interval, if there are enough samples. "+colourNote(v))
-	c.closing = scorecard.Headline(v)
+	d.caption(c, "Whiskers: 95 % confidence interval, if there are enough samples.")
 	c.caveat(strings.TrimSpace(scorecard.Caption(v) + " " + scorecard.ShortTable(v).Legend))
 	noteFailed(c, failedIn(v))
 	if hidden := verdict.Only(v.Choice.Chosen, func(name string) bool { return verdict.Hidden(d.run, name) }); len(hidden) > 0 {
@@ -62,7 +61,7 @@ func (d *drawing) scorecard() []*Chart {
 func (d *drawing) modes(v *verdict.Verdict) []*Chart {
 	variant, counted := v.Lines[0].Variant, "million "+unit(v.Modes[0].Row)+"s per second"
 	c := &Chart{
-		Name: "scorecard", title: "Throughput of " + variant + " by mode", subtitle: counted + "; higher is better",
+		Name: "scorecard", title: scorecard.Headline(v), subtitle: counted + "; higher is better",
 		yLabel: counted, grouped: true, bars: largeBars, figure: figure{text: plain, name: counted, fixed: true, order: 1},
 	}
 	for _, m := range v.Modes {
@@ -71,19 +70,11 @@ func (d *drawing) modes(v *verdict.Verdict) []*Chart {
 			point{y: m.Rate.Median / mega, lo: m.Rate.Lo / mega, hi: m.Rate.Hi / mega, hollow: m.Unreliable})
 	}
 	d.caption(c, "Medians; whiskers: 95 % confidence interval, or the range with fewer than 6 samples.")
-	c.closing = scorecard.Headline(v)
 	return c.dotted("figure")
 }
 
 func failedIn(v *verdict.Verdict) []string {
 	return verdict.Names(verdict.Only(v.Standings, func(l *verdict.Line) bool { return l.Failed }))
-}
-
-func colourNote(v *verdict.Verdict) string {
-	if v.Choice.Outcome == verdict.FewSamples {
-		return "Only the leader and your designs have a colour."
-	}
-	return "Only the choice and your designs have a colour."
 }
 
 func (d *drawing) addBar(c *Chart, s *verdict.Line, pt point) {
@@ -133,7 +124,10 @@ func (d *drawing) workCurve() []*Chart {
 	charts := d.fillSweeps(c, []verdict.Sweep{w}, "paired samples", func(p verdict.Point) (point, int) {
 		return speedupPoint(p.OverBaseline)
 	})
-	c.subtitle = "throughput over that of " + w.Baseline + " (mean of " + w.Row.Workload + " on " +
+	if left := verdict.Only(v.Standings, func(l *verdict.Line) bool { return !l.Failed && !c.shows(l.Variant) }); len(left) > 0 {
+		c.caveat("Not shown: " + format.List(verdict.Names(left), "and") + ".")
+	}
+	c.subtitle = "throughput over that of " + w.Baseline + " (" + w.Row.Workload + " on " +
 		scorecard.Threads(w.Points[0].OverBaseline.Scope, "worker") + ")"
 	return charts
 }

@@ -17,7 +17,7 @@ import (
 func TestMainPlotPrintsTheVerdict(t *testing.T) {
 	drawn := 0
 	for seed := range uint64(testsize.Pick(60, 1000)) {
-		r := scorecardtest.Random(seed, verdict.Finalists)
+		r := scorecardtest.Random(seed)
 		d := newDrawing(r)
 		for _, c := range d.scorecard() {
 			v := d.verdict()
@@ -36,7 +36,7 @@ func TestMainPlotPrintsTheVerdict(t *testing.T) {
 				}
 			}
 			failed := slices.ContainsFunc(v.Lines, func(l *verdict.Line) bool { return l.Failed })
-			if drawn++; c.closing != scorecard.Headline(v) ||
+			if drawn++; c.title != scorecard.ChoiceTitle(v) || !strings.HasPrefix(scorecard.Headline(v), c.title[:9]) ||
 				strings.Contains(c.caption[0], "violation") != failed {
 				t.Errorf("seed %d: the caption is %q", seed, c.caption[0])
 			}
@@ -69,7 +69,7 @@ func TestSlideAndCurveOfADefaultRun(t *testing.T) {
 	d := newDrawing(r)
 	if c := only(Charts(r), "scorecard")[0]; !strings.Contains(c.subtitle,
 		"on 2 CPUs when a transaction takes 330 ns") ||
-		!strings.HasPrefix(c.caveats[len(c.caveats)-1], "Choose a: ") {
+		!strings.HasPrefix(c.title, "Choose a: ") {
 		t.Errorf("the slide has the subtitle %q and the caveats %q", c.subtitle, c.caveats)
 	}
 	var got []string
@@ -77,7 +77,8 @@ func TestSlideAndCurveOfADefaultRun(t *testing.T) {
 	for _, l := range firstLines(c.panels) {
 		got = append(got, fmt.Sprintf("%s=%.0f,%.0f", l.name, l.points[0].y, l.points[1].y))
 	}
-	if fmt.Sprint(got) != "[a=6,6 mine=2,2 b=5,5 c=4,4]" || !strings.Contains(c.subtitle, "ycsb-a on 2 workers") {
+	if fmt.Sprint(got) != "[a=6,6 mine=2,2 b=5,5 c=4,4]" || !strings.Contains(c.subtitle, "ycsb-a on 2 workers") ||
+		!slices.Contains(c.caveats, "Not shown: d.") {
 		t.Errorf("the curve has %v, of %s", got, c.subtitle)
 	}
 }

@@ -28,6 +28,14 @@ func (c *Chart) Slide() (slide *Chart, legible bool) {
 	}
 }
 
+// inFile returns the layout of c for a file.
+func (c *Chart) inFile() *Chart {
+	if c.review && c.slideDPI == 0 {
+		c, _ = c.Slide()
+	}
+	return c
+}
+
 func (c *Chart) slideSize() (w, h vg.Length) {
 	w = slidePixels * vg.Inch / vg.Length(c.slideDPI)
 	return w, w * 9 / 16
@@ -37,14 +45,20 @@ func (c *Chart) fitsSlide() bool {
 	w, h := c.slideSize()
 	w, h = w-2*margin, h-2*margin
 	needW, needH := c.leastSize(w)
+	if c.beside != nil {
+		besideW, besideH := c.beside.leastSize(w / 2)
+		needW, needH = needW+partsGap+besideW, max(needH, besideH)+headHeight
+	}
 	return needW <= w && needH <= h && // measuring the text takes longest
 		(w >= widestCaption || c.captionFits(w)) && needH+c.textHeight(w) <= h
 }
 
 // leastSize returns the room that the panels and a legend of the given width need.
 func (c *Chart) leastSize(width vg.Length) (w, h vg.Length) {
+	head := words(axisSize, ink, true).Width(c.head)
 	if c.grouped {
-		return c.groupedSize()
+		w, h = c.groupedSize()
+		return max(w, head), h
 	}
 	const axes, data = 46, 125
 	widest := func(texts []string, bold bool) (most vg.Length) {
@@ -67,7 +81,7 @@ func (c *Chart) leastSize(width vg.Length) (w, h vg.Length) {
 		}
 	}
 	inside := slices.Concat(c.categories, []string{c.xLabel})
-	w = axes + max(data, widest(titles, true), widest(inside, false)) + widest(labels, false)
+	w = max(head, axes+max(data, 32*vg.Length(len(c.xTicks))*vg.Length(min(len(c.head), 1)), widest(titles, true), widest(inside, false))+widest(labels, false))
 	h = axes + max(0.8*data, c.dotsHeight(), 1.25*labelSize*vg.Length(len(labels)))
 	return w * vg.Length(c.columns), h*vg.Length(c.rows()) + legend
 }

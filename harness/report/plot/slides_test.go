@@ -78,7 +78,8 @@ func TestTheSlideOfAPredictionHasFewLines(t *testing.T) {
 		t.Errorf("the slide has %s; legible: %v", got, legible)
 	}
 	drawn := record(slide)
-	if caption := drawn.caption(t); len(drawn.texts[titleSize]) != 1 || !strings.HasPrefix(slide.title, "PREDICTED") ||
+	if caption := drawn.caption(t); len(drawn.texts[titleSize]) > 2 ||
+		!strings.HasPrefix(slide.title, "PREDICTED") || !strings.Contains(slide.title, "epoch scale to 8 cores") ||
 		!strings.Contains(caption, "No figure for mine from 16") || !strings.Contains(caption, "contract: broken") {
 		t.Errorf("the title is %q, and the caption %q", slide.title, caption)
 	}

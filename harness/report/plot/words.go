@@ -16,6 +16,14 @@ func (c *Chart) Title() string { return c.title }
 // conditions.
 func (c *Chart) Subtitle() string { return c.subtitle }
 
+// About says what the table of a chart, or of one of its parts, contains.
+func (c *Chart) About() string {
+	if c.head != "" {
+		return c.head + ": " + c.figure.name
+	}
+	return c.title + ": " + c.subtitle
+}
+
 // Caption explains in a few sentences how to read the points, and names the machine that they were
 // measured on.
 func (c *Chart) Caption() []string { return slices.Clone(c.caption) }

@@ -76,7 +76,7 @@ func (cfg Config) variants(a, b, in string, o Options) (none Finding, err error)
 			return none, fmt.Errorf("%s: %s; fix it, and measure again", in, violated(variant))
 		}
 	}
-	c, err := withStore(r, r, o, func(r *measured.Run) []measured.Row { return pairedRows(r, a, b) },
+	c, err := withStore(r, r, o,
 		func(r, _ *measured.Run) (*comparison, error) { return twoVariants(r, a, b, o) })
 	if err != nil && !(slices.Contains(r.Variants(), a) && slices.Contains(r.Variants(), b)) {
 		return none, fmt.Errorf("%s (-in selects another run): %w", in, err)

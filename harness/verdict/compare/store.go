@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )
@@ -20,15 +19,15 @@ type Finding struct {
 	command []string // of the run whose variants are compared, or nil
 }
 
-// withStore compares two runs, and then the cases that ofStore selects from each.
-func withStore(a, b *measured.Run, o Options, ofStore func(*measured.Run) []measured.Row,
+// withStore compares two runs, and then their store stages.
+func withStore(a, b *measured.Run, o Options,
 	judge func(a, b *measured.Run) (*comparison, error)) (Finding, error) {
 	part := func(r *measured.Run) *measured.Run {
-		store := r.StoreRun()
+		store := r.Without([]string{measured.Reference}).StoreRun() // a slower store must not count as drift
 		references := slices.DeleteFunc(slices.Clone(r.Rows), func(row measured.Row) bool {
 			return row.Variant != measured.Reference // these tell the machine's drift
 		})
-		store.Rows = slices.Concat(ofStore(r), references)
+		store.Rows = slices.Concat(store.Rows, references)
 		return store
 	}
 	main, err := judge(a, b)
@@ -58,11 +57,7 @@ func compareRuns(a, b *measured.Run, o Options) (Finding, error) {
 			}
 		}
 	}
-	rows := latestRows
-	if o.Across { // ratios need paired rows
-		rows = func(r *measured.Run) []measured.Row { return r.Store }
-	}
-	c, err := withStore(a.Without(a.Failed()), b.Without(b.Failed()), o, rows,
+	c, err := withStore(a.Without(a.Failed()), b.Without(b.Failed()), o,
 		func(a, b *measured.Run) (*comparison, error) { return twoRuns(a, b, o) })
 	if err == nil {
 		c.Problems = append(c.Problems, problems...)
@@ -74,26 +69,6 @@ func compareRuns(a, b *measured.Run, o Options) (Finding, error) {
 
 func violated(variant string) string {
 	return format.Line(variant) + " violated the contract, so its times do not count"
-}
-
-// pairedRows returns the final if it has both variants, and else the first samples.
-// Only the rows of one stage are paired.
-func pairedRows(r *measured.Run, a, b string) []measured.Row {
-	if finalists := verdict.FinalCases(r).Variants(); slices.Contains(finalists, a) && slices.Contains(finalists, b) {
-		return r.Final
-	}
-	return r.Store
-}
-
-// latestRows returns the rows of the store, with those of the final for the finalists.
-func latestRows(r *measured.Run) []measured.Row {
-	rows := slices.Clone(r.Store)
-	for i := range rows {
-		if k := slices.IndexFunc(r.Final, func(row measured.Row) bool { return row.Name() == rows[i].Name() }); k >= 0 {
-			rows[i] = r.Final[k]
-		}
-	}
-	return rows
 }
 
 func (f Finding) setFiles(a, b string) {

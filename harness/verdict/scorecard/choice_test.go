@@ -2,7 +2,6 @@ package scorecard
 
 import (
 	"flag"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -169,7 +168,6 @@ func TestTheUsersWorkloadsDecide(t *testing.T) {
 func TestTheUsersMixReplacesTheStoreStage(t *testing.T) {
 	r := namedRun("mix/reads=99 2 rwmutex=1 epoch=2 sharded=3")
 	r.Scorecard, r.Store = true, rows("mix 2 rwmutex=1 epoch=5 sharded=1")
-	r.Final = r.Store
 	says(t, flatText(r), "Choose sharded|store: mix/reads=99; 2 workers|leaves out the store's default workloads|!5.00")
 }
 
@@ -216,26 +214,6 @@ func TestTooFewSamplesRankNothing(t *testing.T) {
 			r.Rows[i].Slices = r.Rows[i].Slices[:rounds]
 		}
 		says(t, answer(r), want)
-	}
-}
-
-func TestFinalistsClauses(t *testing.T) {
-	for speeds, want := range map[string]string{
-		"a=1 b=1 c=3":                            "a b c", // a small field
-		"a=1.1 b=1.2 c=2 d=3":                    "c d",
-		"a=1 b=2.8 c=2.9 d=3":                    "b c d", // close
-		"a=1 b=2.6 c=2.9 d=3":                    "c d",
-		"a=1 b=2.6,2.6,3.1 c=2.9 d=3":            "b c d", // not significantly slower
-		"a=1 b=2,2,3.1 c=2.9 d=3":                "c d",
-		"a=1 b=2 epoch=3 epoch-tsc=3.1":          "b epoch",
-		"a=1 b=2 epoch=3 epoch-tsc=4":            "b epoch epoch-tsc",
-		"a=1.5 basic=2 engine=3 hekaton=4 b=1.1": "a basic engine hekaton", // the best of each level of features
-	} {
-		r := namedRun("x 2 rwmutex=1 " + speeds)
-		r.Scorecard, r.Store = true, rows("mix 2 rwmutex=1 "+speeds)
-		if got := verdict.Finalists(r); !slices.Equal(got, strings.Fields("rwmutex "+want)) {
-			t.Errorf("%s: the finalists are %v, want rwmutex %s", speeds, got, want)
-		}
 	}
 }
 

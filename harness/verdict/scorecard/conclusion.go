@@ -1,9 +1,6 @@
 package scorecard
 
 import (
-	"strings"
-
-	"xidlab/harness/internal/summary"
 	"xidlab/harness/verdict"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
@@ -12,13 +9,13 @@ import (
 // Conclusion returns the verdict. The matrix of speed-ups follows if the user has named cases that the short table does
 // not show. It stands for that table if the run has no ranking.
 func Conclusion(card *verdict.Verdict, r *measured.Run, answer []string, details bool, width int) (text string) {
-	s := summary.New(r)
+	s := verdict.NewMatrix(r)
 	if card == nil {
 		for _, paragraph := range answer {
 			text += format.Within(width, "", 2, format.Line(paragraph))
 		}
 		if s != nil {
-			text += "\n" + s.Text()
+			text += "\n" + Matrix(s) + "\n" + paragraph(format.PageWidth, "Limits: ", sentences(MatrixNotes(s)...))
 		}
 		return text
 	}
@@ -26,19 +23,22 @@ func Conclusion(card *verdict.Verdict, r *measured.Run, answer []string, details
 	case details, s == nil, r.Scorecard && !r.Facts.Named:
 		return text
 	case r.Scorecard, len(s.Panels) > 1, len(s.Panels[0].Cases) > 1:
-		return text + "\n" + s.Matrix()
+		return text + "\n" + Matrix(s)
 	}
 	return text
 }
 
 // Matrices returns the speed-ups on the workloads, and in each stage on the store.
 func Matrices(r *measured.Run) (text string) {
-	if s := summary.New(r); s != nil {
-		text += "\n" + s.Text()
+	if m := verdict.NewMatrix(r); m != nil {
+		text += "\n" + Matrix(m) + paragraph(format.PageWidth, "", sentences(skipped(m)...))
 	}
-	for _, stage := range measured.StoreStages() {
-		if s := summary.New(stage.Of(r)); s != nil && !stage.Responses && stage.Name != "curve" {
-			text += "\nTHE " + strings.ToUpper(stage.Title) + "\n" + s.Text()
+	for _, stage := range []struct {
+		title string
+		cases *measured.Run
+	}{{"STORE", verdict.StoreCases(r)}, {"STORE WITH ADDED WORK", verdict.WorkCases(r)}, {"PADDING", verdict.PaddingCases(r)}} {
+		if m := verdict.NewMatrix(stage.cases); m != nil {
+			text += "\nTHE " + stage.title + "\n" + Matrix(m)
 		}
 	}
 	return text

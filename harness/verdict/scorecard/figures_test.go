@@ -12,22 +12,21 @@ import (
 	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/internal/test/scorecardtest"
 )
 
 // ownFigures prints every figure of v that is no speed-up over the baseline.
 func ownFigures(v *verdict.Verdict) (text string) {
 	for _, l := range v.Lines {
 		if f := l.Speedup; f != nil {
-			text += fmt.Sprintln(l.Variant, l.Rate, l.Derived, f.Transaction)
+			text += fmt.Sprintln(l.Variant, l.Rate, f.Transaction, l.Split)
 		}
 	}
-	for _, f := range []*verdict.Figure{v.Worst, v.Outside, v.WithXids} {
+	for _, f := range []*verdict.Figure{v.Worst, v.Outside, v.WithXids, v.Headroom} {
 		if f != nil {
 			text += fmt.Sprintln(f.Of, f.Over, f.Summary)
 		}
 	}
-	return text + fmt.Sprint(v.RatesFromFinal, v.Drift, v.RatioDrift)
+	return text
 }
 
 func TestABaselineChangesOnlyTheDivisor(t *testing.T) {
@@ -60,20 +59,6 @@ func TestABaselineChangesOnlyTheDivisor(t *testing.T) {
 	}
 	if compared < len(randomRuns()) {
 		t.Errorf("only %d verdicts were compared", compared)
-	}
-}
-
-// In this run, the baseline misses the final. So the rates are multiples of that of the leader.
-func TestRatesMatchSpeedupsWithoutTheBaselineInTheFinal(t *testing.T) {
-	v := verdict.Decide(scorecardtest.Random(307, verdict.Finalists))
-	base := v.Line(v.Baseline)
-	if !v.RatesFromFinal || base.InFinal() {
-		t.Fatal("the random run has changed; choose another seed")
-	}
-	for _, l := range verdict.Only(v.Lines, func(l *verdict.Line) bool { return l.Speedup != nil }) {
-		if ratio := l.Rate / base.Rate; math.Abs(ratio/l.Speedup.Median-1) > 1e-9 {
-			t.Errorf("%s has a speed-up of %v, and %v times the rate", l.Variant, l.Speedup.Median, ratio)
-		}
 	}
 }
 
@@ -171,22 +156,6 @@ func TestTheAdvisedRunCanTell(t *testing.T) {
 	if advised < 40 || decided < advised*3/4 {
 		t.Errorf("%d of %d repetitions can tell", decided, advised)
 	}
-}
-
-func TestRatesNameTheirStage(t *testing.T) {
-	const store = "mix 2 rwmutex=1 sharded=2 epoch=3 hekaton=3 procarray=1"
-	for final, want := range map[string]string{
-		"rwmutex=1.15 epoch=3.45 hekaton=3.45": "!drifted|epoch 3.00±0% 3.45M|sharded 2.00±0% ~2.30M",
-		"rwmutex=2 epoch=6 hekaton=6": "Rates drifted 2× between stages; paired ratios hold.|takes 330 ns|" +
-			"epoch 3.00±0% 6.00M|sharded 2.00±0% ~4.00M|rwmutex 1.00 2.00M|Rates from the final; ~derived.",
-		"rwmutex=0.82 epoch=2.46 hekaton=2.46": "Rates drifted 1.2× between stages; paired",
-		"rwmutex=1 epoch=3 hekaton=4.5":        "Rates drifted 1.5× between stages, and ratios 1.5×.",
-	} {
-		r := defaultRun(store)
-		r.Final = storeRows("mix 2 " + final)
-		says(t, flatText(r), want)
-	}
-	says(t, flatText(defaultRun(store)), "!~|!final|!drifted")
 }
 
 func TestALagWithGapsIsLeftOut(t *testing.T) {

@@ -89,15 +89,20 @@ func gain(v *verdict.Verdict) string {
 	text := sentences(speedup(v, v.CannotTell), when(!v.OnStage(f.Scope), where(v, f.Scope)), Conditions(f),
 		when(len(f.Settings) > 1 && slices.Contains(f.Settings, verdict.Store),
 			"("+times(store, false)+" in the store)")) + allocates(v, ", and")
+	return text + withWork(v)
+}
+
+// withWork continues a clause on the gain with that of a longer transaction, or is "".
+func withWork(v *verdict.Verdict) string {
 	work := " with " + duration(float64(verdict.TypicalWork)) + " more work"
 	if v.WorkTies {
 		ties := v.Challenger.Tied && v.Line(v.Baseline).Tied
 		w := v.WithWork
 		interval, isRange := format.Interval(w.Median, w.Lo, w.Hi, format.Factor)
 		figure := when(w.Unreliable, "?") + format.Factor(w.Median) + when(isRange, "×, ") + interval
-		return text + ", " + cmp.Or(when(ties, "and"), "but") + " no clear lead (" + figure + ")" + work
+		return ", " + cmp.Or(when(ties, "and"), "but") + " no clear lead (" + figure + ")" + work
 	}
-	return text + when(v.WithWork != nil, ", and "+times(v.WithWork, true)+work)
+	return when(v.WithWork != nil, ", and "+times(v.WithWork, true)+work)
 }
 
 // values returns a paragraph for each value of a parameter.
@@ -117,7 +122,7 @@ func values(v *verdict.Verdict) (list []string) {
 				text += "; " + f.Of + " has " + times(f, true) + " the throughput of " + f.Over
 			}
 		}
-		if part.Garbage != nil {
+		if part.MoreBytes {
 			text += "; " + allocates(part, part.Gain.Of)
 		}
 		list = append(list, sentences(append([]string{text + ".", imprecision(part), pauses(part), commitTimes(part)},

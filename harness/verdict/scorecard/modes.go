@@ -33,16 +33,16 @@ func changes(v *verdict.Verdict) (list []string) {
 	return list
 }
 
-// allocates continues a subject, if the variants of the gain differ clearly in what they leave to the Go GC.
+// allocates continues a subject, if the variants of the gain differ clearly in their allocated bytes.
 func allocates(v *verdict.Verdict, subject string) string {
-	if v.Garbage == nil {
+	if !v.MoreBytes {
 		return ""
 	}
 	return fmt.Sprintf("%s allocates %s against %s bytes per %s", subject, format.Significant(v.Garbage[0].Bytes, 2),
 		format.Significant(v.Garbage[1].Bytes, 2), cmp.Or(v.Gain.Cases[0].Unit, "op"))
 }
 
-// pauses is the sentence that belongs to that clause. It is "" if the pauses are negligible.
+// pauses compares the Go GC's pauses of those variants. It is "" if the pauses are negligible.
 func pauses(v *verdict.Verdict) string {
 	if v.Garbage == nil || max(v.Garbage[0].Pauses, v.Garbage[1].Pauses) < verdict.LeastPauses {
 		return ""

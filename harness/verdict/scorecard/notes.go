@@ -31,7 +31,6 @@ func Warnings(v *verdict.Verdict) []string {
 		when(len(basis) > 0 && !slices.Equal(v.Scope.Settings, basis),
 			"The baseline has not run all workloads of the ranking, so the speed-ups cover only a part; "+
 				"those of the ranking need another baseline."),
-		sentences(NoFinalist(r)...),
 		about(func(l *verdict.Line) bool { return !l.Failed && !r.Partial && v.Scope.Cases != nil && l.Speedup == nil },
 			"There is no speed-up for %s, which did not run these workloads in full."),
 		when(len(r.Checks) == 0, "This run did not check correctness."),
@@ -55,12 +54,10 @@ func Warnings(v *verdict.Verdict) []string {
 	}
 	shared := func(row *measured.Row) bool { return !row.Facts.Kind.OnStore() && rank.Oversubscribed(r, row.Threads) }
 	list = append(list,
-		when(slices.ContainsFunc(cases, gcOff), "The Go GC was off, which favours variants that allocate."),
+		when(slices.ContainsFunc(cases, gcOff), gcWasOff),
 		when(slices.ContainsFunc(v.Named, func(row *measured.Row) bool { return rank.Unequal(r, row) }),
 			rank.UnequalWork),
-		when(!v.OnStage(v.Scope) && slices.ContainsFunc(cases, shared),
-			"The threads shared CPUs, so the figures include scheduling delays."),
-		drift(v),
+		when(!v.OnStage(v.Scope) && slices.ContainsFunc(cases, shared), sharedCPUs),
 		when(r.Busy && reliability(v) == "", "The machine was busy during a part of the run; ? marks any figure that "+
 			"this has spoiled."),
 		when(v.Focus() != nil && slices.ContainsFunc(v.Focus().Standings, unreliable), unreliableMark))
@@ -68,31 +65,15 @@ func Warnings(v *verdict.Verdict) []string {
 		rank.Conflicts(r), rank.Conflicts(r.StoreRun()), r.Caveats)
 }
 
-// drift warns that the rates depend on the stage.
-func drift(v *verdict.Verdict) string {
-	ratios := "; paired ratios hold."
-	if v.RatioDrift > 0 {
-		ratios = ", and ratios " + format.Significant(v.RatioDrift, 2) + "×."
-	}
-	return when(v.Drift > 0, "Rates drifted "+format.Significant(v.Drift, 2)+"× between stages"+ratios)
-}
-
-const unreliableMark = "? marks threads that often waited for a CPU, or external load."
+const (
+	unreliableMark = "? marks threads that often waited for a CPU, or external load."
+	gcWasOff       = "The Go GC was off, which favours variants that allocate."
+	sharedCPUs     = "The threads shared CPUs, so the figures include scheduling delays."
+)
 
 func unreliable(l *verdict.Line) bool { return l.Speedup != nil && l.Speedup.Unreliable }
 
 func gcOff(row *measured.Row) bool { return row.GC == "off" }
-
-// NoFinalist returns a warning if the baseline that the user has named for r was not in its final.
-func NoFinalist(r *measured.Run) []string {
-	named := r.Facts.Baseline
-	m := rank.New(verdict.FinalCases(r))
-	if m != nil && m.Baseline != named && slices.Contains(r.StoreRun().Variants(), named) {
-		return []string{named + " was no finalist, so the final and the curve over work are over " + m.Baseline +
-			"; give -baseline to xbench run."}
-	}
-	return nil
-}
 
 // lacks returns the missing capabilities for which a variant skipped any work.
 func lacks(r *measured.Run, l *verdict.Line) []string {

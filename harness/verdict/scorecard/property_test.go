@@ -54,9 +54,9 @@ func ratios(rows []measured.Row, a, b string) (rounds []float64) {
 	return rounds
 }
 
-// direct computes a figure from the samples of its scope. The rounds identify the stage, as the final has the most.
+// direct computes a figure from the samples of its scope.
 func direct(r *measured.Run, f *verdict.Figure) float64 {
-	for _, stage := range [][]measured.Row{r.Rows, r.Store, r.Final, r.Work} {
+	for _, stage := range [][]measured.Row{r.Rows, r.Store, r.Work} {
 		rows := slices.DeleteFunc(slices.Clone(stage), func(row measured.Row) bool {
 			return !slices.ContainsFunc(f.Cases, func(c *measured.Row) bool {
 				return c.FullName() == row.FullName() && c.Threads == row.Threads
@@ -76,7 +76,7 @@ type decided struct {
 
 var randomRuns = sync.OnceValue(func() (list []decided) {
 	for seed := range uint64(testsize.Pick(150, 3000)) {
-		r := scorecardtest.Random(seed, verdict.Finalists)
+		r := scorecardtest.Random(seed)
 		list = append(list, decided{r, verdict.Decide(r)})
 	}
 	return list
@@ -104,7 +104,8 @@ func TestQuotedRatiosComeFromTheSamples(t *testing.T) {
 		for _, part := range append([]*verdict.Verdict{v}, v.Values...) {
 			for name, f := range map[string]*verdict.Figure{"gain": part.Gain, "work": part.WithWork,
 				"fewer": part.Fewer,
-				"own":   part.OverOwn, "xids": part.WithXids, "worst": part.Worst, "outside": part.Outside} {
+				"own":   part.OverOwn, "xids": part.WithXids, "worst": part.Worst, "outside": part.Outside,
+				"headroom": part.Headroom, "alone": part.Alone} {
 				if f == nil {
 					continue
 				}
@@ -115,13 +116,16 @@ func TestQuotedRatiosComeFromTheSamples(t *testing.T) {
 				seen[name]++
 			}
 		}
+		for _, f := range v.Steps { // TestStepsMultiplyToTheGain has their values
+			computed = append(computed, format.Factor(f.Median))
+		}
 		for _, m := range quotedRatio.FindAllStringSubmatch(strings.Join(Recommendation(v), " "), -1) {
 			if !slices.Contains(computed, m[1]) {
 				t.Errorf("%s is no figure of the verdict", m[0])
 			}
 		}
 	})
-	if len(seen) != 7 {
+	if len(seen) != 9 {
 		t.Errorf("the runs have only these figures: %v", seen)
 	}
 }
@@ -136,9 +140,7 @@ func TestNoCaseIsBelowTheWorst(t *testing.T) {
 				for _, c := range v.Columns[setting].Cases {
 					f := verdict.Figure{Of: v.Leader.Variant, Over: l.Variant,
 						Scope: verdict.Scope{Cases: []*measured.Row{c}}}
-					if f.N = len(c.Slices); setting == verdict.Store && l.InFinal() && v.Leader.InFinal() {
-						f.N = len(r.Final[0].Slices)
-					}
+					f.N = len(c.Slices)
 					if ratio := direct(r, &f); ratio < v.Worst.Median*(1-1e-9) {
 						t.Errorf("%s has %v of %s on %s", f.Of, ratio, f.Over, c.Name())
 					}
@@ -166,34 +168,10 @@ func TestOnlyEligibleVariantsAreChosen(t *testing.T) {
 	})
 }
 
-func TestAFinalDecidesOnlyWithEveryCase(t *testing.T) {
-	damaged := 0
-	eachVerdict(t, func(t *testing.T, r *measured.Run, v *verdict.Verdict) {
-		if v.Choice.At != "" || len(r.Final) == 0 || slices.ContainsFunc(r.Final, func(row measured.Row) bool {
-			return row.Workload == "ycsb-a"
-		}) {
-			return
-		}
-		without := *r
-		without.Final = nil
-		if damaged++; !reflect.DeepEqual(verdict.Decide(&without).Choices, v.Choices) {
-			t.Error("a final without ycsb-a changes the choices")
-		}
-	})
-	if damaged == 0 {
-		t.Error("no final lacks a case")
-	}
-}
-
-func TestNeitherBaselineNorStorageChangesAChoice(t *testing.T) {
+func TestNoBaselineChangesAChoice(t *testing.T) {
 	eachVerdict(t, func(t *testing.T, r *measured.Run, v *verdict.Verdict) {
 		if v.Choice.At != "" {
 			return
-		}
-		stored := *r
-		stored.Choices = v.Choices
-		if again := verdict.Decide(&stored); Text(again, true, 100) != Text(v, true, 100) {
-			t.Errorf("with the stored choices:\n%s", Text(again, true, 100))
 		}
 		for _, l := range v.Lines[len(v.Lines)/2:] { // the first ones are the default baseline
 			other := *r

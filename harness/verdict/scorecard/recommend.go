@@ -15,14 +15,14 @@ import (
 )
 
 // Recommendation returns the verdict in paragraphs. The first gives the choice and its gain, and can be quoted alone.
-// The response times or the values of a sweep follow. Then come doubts, ties and missing features, and at last the
-// variants that are ruled out and the choice's worst case.
+// The steps between the main designs and the price of the gain follow, and the response times or the values of a sweep.
+// Then come doubts, ties and missing features, the variants that are ruled out, and the choice's worst case.
 func Recommendation(v *verdict.Verdict) []string {
 	further := changes(v)
 	if opensWithChange(v) {
 		further = further[1:]
 	}
-	paragraphs := append([]string{Headline(v), besideReader(v), pauses(v), sentences(further...)}, responses(v)...)
+	paragraphs := append([]string{Headline(v), besideReader(v), pauses(v), sentences(further...), steps(v), price(v)}, responses(v)...)
 	lacks := rank.MissingFeatures(v.Run, verdict.Names(v.Lines), true)
 	about := []string{reliability(v), precision(v), lacks, featured(v), otherClass(v)}
 	if v.Swept {
@@ -32,7 +32,7 @@ func Recommendation(v *verdict.Verdict) []string {
 	}
 	about = append(about, usersDesign(v), addPipeline(v), leftOut(v))
 	last := sentences(objections(v), worstCase(v), addWork(v), commitTimes(v))
-	return present(append(paragraphs, sentences(about...), last, manyCores(v))...)
+	return present(append(paragraphs, sentences(about...), last, manyCores(v), omitted(v))...)
 }
 
 // reliability names what casts doubt on the headline's figure.
@@ -47,11 +47,9 @@ func reliability(v *verdict.Verdict) string {
 // precision says how far the ranking can be trusted.
 func precision(v *verdict.Verdict) string {
 	switch {
-	case v.Choice.Outcome == verdict.FewSamples: // named workloads take as many samples as fit, also with -quick
-		ignored := len(v.Run.Final) > 0 && !v.Leader.InFinal()
-		remedy := cmp.Or(when(ignored, "repeat the run, as its final lacks a contender or a case"),
-			when(len(v.Named) > 0, "allow a longer -duration"), "leave out -quick")
-		return fmt.Sprintf("A ranking needs %d samples, not %d: %s, or give -slices %[1]d.", v.Choice.Needed,
+	case v.Choice.Outcome == verdict.FewSamples:
+		remedy := when(len(v.Named) > 0, "allow a longer -duration, or ")
+		return fmt.Sprintf("A ranking needs %d samples, not %d: %sgive -slices %[1]d.", v.Choice.Needed,
 			v.Choice.Rounds, remedy)
 	case v.Repeat != nil:
 		return imprecision(v)
@@ -181,6 +179,9 @@ func worstCase(v *verdict.Verdict) string {
 		return fmt.Sprintf("%s %s %s (%s%s)", times(f, f.Unreliable), of, f.Over, workload,
 			when(!workersAreKnown, ", "+Threads(f.Scope, noun)))
 	}
+	if v.Steps != nil && v.Run.Facts.Brief && !slices.ContainsFunc([]*verdict.Figure{v.Worst, v.Outside}, isLoss) {
+		return "" // the steps say enough
+	}
 	var outside string
 	if f := v.Outside; f != nil {
 		asInHeadline := len(v.Named) == 0 && f.Cases[0].Threads == v.Scope.CPUs
@@ -200,6 +201,8 @@ func worstCase(v *verdict.Verdict) string {
 	}
 	return ""
 }
+
+func isLoss(f *verdict.Figure) bool { return f != nil && f.Median < 1 }
 
 // addWork keeps a reader from taking the gain for that of a real engine, if the run has no figure for that.
 func addWork(v *verdict.Verdict) string {
@@ -226,7 +229,7 @@ func manyCores(v *verdict.Verdict) string {
 	}
 	return fmt.Sprintf("More cores%s: xbench predict%s -variant %s -workload session-guarded/work=%s%s",
 		when(q.MayOnlyRead, ", if every transaction writes"), WithFlags(v.Run.Command),
-		format.Command([]string{q.Baseline + "," + q.Challenger}), parameter.Duration.Format(float64(q.Work)),
+		format.Command([]string{strings.Join(q.Variants, ",")}), parameter.Duration.Format(float64(q.Work)),
 		when(q.Active > 0, fmt.Sprint("/active=", q.Active)))
 }
 

@@ -20,7 +20,7 @@ func TestAFigureIsNeverQuotedWithoutSamples(t *testing.T) {
 	says(t, answer(r), "!throughput of mine")
 }
 
-func TestADesignWithoutTheStoreLeavesTheOthersTheirFinal(t *testing.T) {
+func TestADesignWithoutTheStoreLeavesTheOthersTheirRanking(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 sharded=3 epoch=2")
 	r.Designs = append(r.Designs, evidence.Design{Variant: "mine", Source: "hash"})
 	r.Rows = rows("short 2 rwmutex=1 sharded=2 epoch=6 mine=4; a 2 rwmutex=1 sharded=1 epoch=6 mine=6")
@@ -30,9 +30,6 @@ func TestADesignWithoutTheStoreLeavesTheOthersTheirFinal(t *testing.T) {
 	r.Facts.Baseline = "mine"
 	says(t, flatText(r), "Choose sharded: it has 0.50× (±0%) the throughput of mine when measured with sessions|cover only "+
 		"a part")
-	if got := verdict.Finalists(r); !slices.Equal(got, []string{"rwmutex", "sharded", "epoch"}) {
-		t.Errorf("the finalists are %v", got)
-	}
 }
 
 // The interval over the baseline alone would show a lead, but that of a ranking of nine variants does not.
@@ -53,12 +50,8 @@ func TestOneOutlierMakesNoTie(t *testing.T) {
 	says(t, answer(nine("1,7,7,7,7,7,7,7,7")), "Choose epoch: |!sharded and epoch")
 	says(t, answer(nine("1,1,7,7,7,7,7,7,7")), "Choose epoch or sharded: |cannot tell")
 	says(t, answer(nine("1,2.4,2.4,2.4,2.4,2.4,2.4,2.4,2.4")), "Choose epoch or sharded: ")
-	r := nine("1,7,7,7,7,7,7,7,7")
-	r.Choices = verdict.Decide(r).Choices
-	r.Choices[0].Tied, r.Choices[0].Chosen = []string{"epoch", "sharded"}, []string{"epoch", "sharded"} // as 0.7.0 did
-	says(t, answer(r), "Choose epoch: ")
 
-	r = namedRun("a 2 rwmutex=2 epoch=1,7,7,7,7,7")
+	r := namedRun("a 2 rwmutex=2 epoch=1,7,7,7,7,7")
 	for i := range r.Rows {
 		r.Rows[i].Slices = r.Rows[i].Slices[:6]
 	}
@@ -72,14 +65,13 @@ func TestASweepNamesItsWorkers(t *testing.T) {
 		"it has 2.24× (±0%) the throughput of rwmutex, but 1.04× (±0%) with 16 workers.")
 }
 
-func TestTheWorstCaseIncludesTheVariantsOutsideTheFinal(t *testing.T) {
+func TestTheWorstCaseIncludesTheSlowVariants(t *testing.T) {
 	r := defaultRun("mix 2 rwmutex=1 a=1 b=0.1 c=2.9 epoch=3; mix 8 rwmutex=1 a=1 b=6 c=2.9 epoch=3")
-	r.Final = storeRows("mix 2 rwmutex=1 c=2 epoch=3; mix 8 rwmutex=1 c=2 epoch=3")
 	says(t, answer(r), "At worst in the store, epoch has 0.50× (±0%) the throughput of b (mix, 8 workers).")
 	for i := range r.Store {
 		r.Store[i].Slices = r.Store[i].Slices[:5]
 	}
-	says(t, answer(r), "Choose epoch|!At worst") // the lowest case has no interval
+	says(t, answer(r), "epoch leads|!At worst") // the lowest case has no interval
 }
 
 func TestLoadMarksOnlyItsSamples(t *testing.T) {

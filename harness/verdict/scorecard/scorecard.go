@@ -146,7 +146,7 @@ func where(v *verdict.Verdict, s verdict.Scope) string {
 		return "on " + and(names) + " at " + Threads(s, "thread")
 	case s.InStore():
 		return phrases[verdict.Store]
-	case len(s.Settings) == len(settings(v)):
+	case len(s.Settings) > 2:
 		return "in the mean of the speed-ups"
 	}
 	return "when measured " + phrasesOf(s.Settings)

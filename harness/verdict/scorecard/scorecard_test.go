@@ -23,14 +23,14 @@ func TestText(t *testing.T) {
 		want, not []string
 	}{
 		"a winner": {func(*measured.Run) {}, []string{
-			"epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0% - 5 MiB 5.0M steady", "Choose epoch: ", "xbench explore",
+			"epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0% 5 MiB 5.0M steady", "Choose epoch: ", "xbench explore",
 			"it has 1.50× the throughput of rwmutex on 2 CPUs", "1.20× the throughput of sharded (tpc-b, 2 workers)",
 		}, []string{"busy", "Not recommended"}},
 		"growth": {func(r *measured.Run) { r.Endurance[epoch].Grows, r.Endurance[epoch].BytesPerTxn = true, 16.2 },
 			[]string{"Choose sharded", "epoch grows by 16 bytes per transaction"}, nil},
 		"a stall": {func(r *measured.Run) { r.Endurance[epoch].Stalls = true }, []string{"Choose sharded", "epoch stalls its horizon"}, nil},
 		"a failed check": {func(r *measured.Run) { r.Checks[epoch].Violation = "wrong" },
-			[]string{"Choose sharded", "epoch VIOLATION - - - - - - -", "on 2 of 3 variants"}, nil},
+			[]string{"Choose sharded", "epoch VIOLATION - - - - - -", "on 2 of 3 variants"}, nil},
 		"a failed workload": {func(r *measured.Run) { r.Partial, r.Failures = true, []evidence.Failure{{Variant: "epoch"}} },
 			[]string{"Choose sharded", "epoch violates"}, nil},
 		"a failed baseline": {func(r *measured.Run) { r.Endurance[0].Violation = "panic" }, []string{"over sharded", "epoch 0 in 250k 2.00±0%"}, nil},
@@ -49,7 +49,7 @@ func TestText(t *testing.T) {
 			for i := range r.Store {
 				r.Store[i].Slices = r.Store[i].Slices[:2]
 			}
-		}, []string{"epoch leads", "1.50 - 5 MiB"}, []string{"Choose", "At worst"}},
+		}, []string{"epoch leads", "1.50 5 MiB"}, []string{"Choose", "At worst"}},
 		"a leader that is no epoch variant": {func(r *measured.Run) {
 			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "mine", Alone: 8, Trace: 3, Store: 3})...)
 		}, []string{"Choose mine", "mine 3.00±0%"}, nil},

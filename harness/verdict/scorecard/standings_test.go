@@ -9,7 +9,6 @@ import (
 	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
-	"xidlab/internal/test/scorecardtest"
 )
 
 // defaultRun returns a new run in which the store stage decides.
@@ -68,8 +67,6 @@ func TestShortTable(t *testing.T) {
 		"readview 1.50±0% 3.00M grows rwmutex 1.00 2.00M - sharded 0.50±0% 1.00M vacuous In-memory mix; 2 and 8 "+
 		"workers.|"+
 		"when a transaction takes 500 ns.|The check of sharded was vacuous")
-	r.Final = storeRows("mix 2 rwmutex=2 epoch=6 sharded=1; mix 8 rwmutex=2 epoch=6 sharded=1")
-	says(t, flatText(r), "epoch 3.00±0% 12.0M pass|rwmutex 1.00 4.00M")
 }
 
 func TestTransactionTimeNeedsBusyCPUs(t *testing.T) {
@@ -97,9 +94,6 @@ func TestNamedBaseline(t *testing.T) {
 		r.Facts.Baseline = baseline
 		says(t, flatText(r), want)
 	}
-	r.Final, r.Facts.Baseline = storeRows("mix 2 rwmutex=1 sharded=2 epoch=3 engine=1"), "readview"
-	says(t, flatText(r), "Warning: readview was no finalist, so the final and the curve over work are over rwmutex")
-	r.Final = nil
 	r.Rows, r.Facts.Baseline = rows("a 2 rwmutex=1 epoch=2"), "engine" // which has run only in the store
 	says(t, flatText(r), "it has 3.00× the throughput of engine|!Warning: engine")
 
@@ -183,40 +177,4 @@ func TestNoVerdictWithoutSamples(t *testing.T) {
 	says(t, answer(r), "No recommendation: nothing was measured.")
 	r.Checks = []measured.Check{{Variant: "epoch", Violation: "wrong"}}
 	says(t, answer(r), "No recommendation: nothing was measured.|epoch violates")
-}
-
-// The run has the twelve built-in variants, an imprecise tie, no clear lead with work, an unreliable
-// microbenchmark and one warning.
-func TestDefaultOutputIsShort(t *testing.T) {
-	const finalists = " 2 rwmutex=1 epoch=2.05 osic=1.6,2.1,2.1 hekaton=2.1 pipeline=1.9,2.1"
-	const others = " sharded=1 epoch-tsc=2 epoch-recycle=2 epoch-ordered=2 procarray=1 readview=1 commitcache=1"
-	store := func(speeds string) string {
-		return "ycsb-a" + speeds + "; ycsb-b" + speeds + "; tpc-b" + speeds + "; tpc-b 256" + speeds[len(" 2"):]
-	}
-	r := defaultRun(store(finalists + others))
-	r.Rows, r.Final = rows("log 2 rwmutex=1 epoch=1 hekaton=2"), storeRows(store(finalists))
-	r.Work = storeRows("ycsb-a/work=0" + finalists + "; ycsb-a/work=20us 2 rwmutex=1 epoch=1,1.2")
-	for i := range r.Rows[0].Slices {
-		r.Rows[0].Slices[i].Contamination.CoRun = 0.4 // the baseline's threads park
-	}
-	r.Caveats = []string{"Pinning slows rwmutex (1.6× on read-mostly); compare with -pinned=false -gc=ballast."}
-	r.Designs = append(evidence.Designs{scorecardtest.SessionsOnly("osic")}, r.Designs...)
-	r.Designs[0].Models = "OSIC"
-	for _, variant := range []string{"epoch-recycle", "epoch-ordered"} {
-		r.Designs = append(r.Designs, evidence.Design{Variant: variant, Facts: scorecardtest.EpochTSC.Facts})
-	}
-	r.Designs[slices.IndexFunc(r.Designs, func(d evidence.Design) bool { return d.Variant == "pipeline" })].Facts.Lacks =
-		r.Designs.Of("osic").Facts.Lacks
-	r.Designs = append(r.Designs, evidence.Design{Variant: "procarray", Models: "PostgreSQL"})
-	for _, v := range r.StoreRun().Variants() {
-		r.Checks, r.Endurance = append(r.Checks, measured.Check{Variant: v, Operations: 1}),
-			append(r.Endurance, measured.Endurance{Variant: v})
-	}
-	const paths = 6 // words in the last three lines of xbench run
-	text := Text(verdict.Decide(r), false, 100)
-	says(t, strings.Join(strings.Fields(text), " "),
-		"no clear lead|cannot tell|rows without xids|elsewhere 0.50× (±0%, unreliable) that of hekaton (log)|256 workers")
-	if n := len(strings.Fields(text)) + paths; n > 170 {
-		t.Errorf("%d words:\n%s", n, text)
-	}
 }

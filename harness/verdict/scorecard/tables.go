@@ -84,12 +84,8 @@ func ShortTable(v *verdict.Verdict) *Table {
 		if l.Speedup == nil {
 			return missing
 		}
-		return when(l.Derived, "~") + format.Scaled(l.Rate)
+		return format.Scaled(l.Rate)
 	})
-	if v.RatesFromFinal {
-		derived := slices.ContainsFunc(t.Lines, func(l *verdict.Line) bool { return l.Derived })
-		t.Caption += " Rates from the final" + when(derived, "; ~derived") + "."
-	}
 	if len(v.Rates) > 0 {
 		r := v.Rates[0]
 		t.add("p50", quantile(r.Rate, 0.5))
@@ -124,10 +120,10 @@ func Caption(v *verdict.Verdict) string {
 	return text
 }
 
-// settings returns the columns of speed-ups. That of the sessions is left out if it is empty.
+// settings returns the columns of speed-ups that the run has.
 func settings(v *verdict.Verdict) []verdict.Setting {
 	return verdict.Only(verdict.Settings, func(s verdict.Setting) bool {
-		return s != verdict.Sessions || v.Columns[s].Cases != nil
+		return v.Columns[s].Cases != nil
 	})
 }
 
@@ -156,7 +152,9 @@ func WholeTable(v *verdict.Verdict) *Table {
 			return text(l.Endurance)
 		})
 	}
-	t.add("p99", response)
+	if len(v.Run.Clients) > 0 {
+		t.add("p99", response)
+	}
 	endured("heap", func(e *measured.Endurance) string { return format.Fixed(float64(e.PeakHeap)/(1<<20), 0) + " MiB" })
 	endured("lag", func(e *measured.Endurance) string { return cmp.Or(when(e.LagHasGaps, missing), lag(e)) })
 	load := "no endurance run"

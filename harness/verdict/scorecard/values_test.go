@@ -1,12 +1,10 @@
 package scorecard
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
-	"xidlab/harness/internal/summary"
 	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
@@ -67,16 +65,6 @@ func TestUsersClassComesFirst(t *testing.T) {
 	says(t, failed("stamps", "pipeline"), "Only epoch is left|epoch needs xids in the rows.|!choose pipeline")
 }
 
-// Both sides of the recommended gain get the final's samples, however slow they are.
-func TestUsersClassEntersTheFinal(t *testing.T) {
-	r := withClasses(namedRun("txn 2 rwmutex=1"))
-	r.Scorecard, r.Facts.Named = true, false
-	r.Store = storeRows("ycsb-a 2 rwmutex=1 sharded=1 epoch=9 hekaton=9 pipeline=4 stamps=2 other=1")
-	if got := fmt.Sprint(verdict.Finalists(r)); got != "[rwmutex epoch hekaton pipeline stamps]" {
-		t.Error(got)
-	}
-}
-
 func TestEachValueHasAVerdict(t *testing.T) {
 	const sweep = "ycsb-a 1 rwmutex=1 sharded=1 epoch=4; ycsb-a/work=5us 1 rwmutex=1 sharded=2 epoch=2; " +
 		"ycsb-a/work=20us 1 rwmutex=1 sharded=0.5 epoch=1.04; ycsb-a/work=1ms 1 rwmutex=2 sharded=0.5 epoch=1"
@@ -88,7 +76,7 @@ func TestEachValueHasAVerdict(t *testing.T) {
 		"At work=20us, choose epoch or rwmutex: epoch has 1.04× (±0%) the throughput of rwmutex when|"+
 		"At work=1ms, choose rwmutex: epoch has 0.50× (±0%) the throughput of rwmutex when"+
 		"|!mean|!At worst|!xids|!Longer transactions")
-	says(t, summary.New(r).Text(), "!mean")
+	says(t, Matrix(verdict.NewMatrix(r)), "!mean")
 	r.Scorecard = true
 	if f := verdict.Decide(r).Line("epoch").Columns[verdict.Store]; f != nil || r.StoreRun().Facts.Swept != "" {
 		t.Errorf("the column of the store has a mean: %v", f)
@@ -96,7 +84,7 @@ func TestEachValueHasAVerdict(t *testing.T) {
 
 	stored := ownMixRun(sweep, "")
 	says(t, answer(stored), "Choose epoch: |in the mean of 4 workloads")
-	says(t, summary.New(stored).Text(), "geometric mean")
+	says(t, Matrix(verdict.NewMatrix(stored)), "geometric mean")
 
 	r = ownMixRun("ycsb-a 2 rwmutex=1 epoch=4; tpc-b 2 rwmutex=1 epoch=3; ycsb-a/work=1us 2 rwmutex=1 epoch=2", "work")
 	says(t, answer(r), "At ycsb-a, choose epoch: it has 4.00×|At tpc-b, choose epoch: it has 3.00×|At "+

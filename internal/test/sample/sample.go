@@ -53,7 +53,7 @@ func Run(works ...Work) *measured.Run {
 		Schema: measured.Schema, Xbench: "v0.1.0", Command: []string{"xbench", "run"}, Seed: 1,
 		Started: Started, Finished: Started.Add(100 * time.Second), Env: Machine,
 	}
-	r.Facts.CountsLag = true
+	r.Facts.CountsLag, r.Facts.Plan = true, measured.Plan
 	Add(r, works...)
 	return r
 }

@@ -11,7 +11,7 @@ import (
 
 // Counts has the thread counts of [Machine] for each number of CPUs.
 var Counts = map[int][]int{
-	1: {1}, 4: {1, 2, 3, 4}, 12: {1, 2, 4, 8, 12}, 64: {1, 2, 4, 16, 64}, 192: {1, 4, 16, 64, 192},
+	1: {1}, 2: {1, 2}, 4: {1, 2, 3, 4}, 12: {1, 2, 4, 8, 12}, 64: {1, 2, 4, 16, 64}, 192: {1, 4, 16, 64, 192},
 }
 
 // laws are invented parameters of the Universal Scalability Law. With 64 threads, the speeds differ about 200-fold.

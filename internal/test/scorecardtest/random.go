@@ -11,9 +11,8 @@ import (
 )
 
 // Random returns a concluded run without stored choices. It is a default run, a run of named workloads or a sweep. It
-// may have violations, exclusions, growth, missing cases, outliers, a damaged final and designs of a user.
-// finalists selects the variants of the final.
-func Random(seed uint64, finalists func(*measured.Run) []string) *measured.Run {
+// may have violations, exclusions, growth, missing cases, outliers and designs of a user.
+func Random(seed uint64) *measured.Run {
 	g := generator{Rand: rand.New(rand.NewPCG(seed, 116)), Run: Run(), speeds: map[string]float64{}}
 	g.Facts = measured.RunFacts{Procs: 2, MarksLoad: g.chance(0.8)}
 	g.noise = []float64{0.01, 0.05, 0.25}[g.IntN(3)]
@@ -32,10 +31,10 @@ func Random(seed uint64, finalists func(*measured.Run) []string) *measured.Run {
 		g.Rows = g.rows(g.variants, rounds, []int{2, 16}, "ycsb-a/ops=1", "ycsb-a/ops=16")
 	default:
 		g.Rows = g.rows(g.variants, rounds, []int{1, 2}, "txn", "session-txn")
-		g.Store = g.rows(g.variants, rounds, []int{2, 16}, "ycsb-a", "tpc-b")
-		if field := finalists(g.Run); g.chance(0.8) {
-			g.Final = g.rows(field, 14, []int{2, 16}, []string{"ycsb-a", "tpc-b"}[g.IntN(5)/4:]...)
-			g.Work = g.rows(field, 9, []int{2}, "ycsb-a/work=0", "ycsb-a/work=20us")
+		g.speeds[measured.Reference] = 5.5
+		g.Store = g.rows(append(slices.Clip(g.variants), measured.Reference), rounds, []int{2, 16}, "ycsb-a", "tpc-b")
+		if g.chance(0.8) {
+			g.Work = g.rows(g.variants, 9, []int{2}, "ycsb-a/work=0", "ycsb-a/work=20us")
 		}
 	}
 	if g.chance(0.3) { // as a later check does

@@ -2,7 +2,6 @@ package base
 
 import (
 	"flag"
-	"strings"
 
 	"xidlab/internal/inspect"
 	"xidlab/variants"
@@ -14,20 +13,12 @@ func DefineBaseline(fs *flag.FlagSet, name *string, otherwise string) {
 		"that you have today (default: "+otherwise+")")
 }
 
-// ListWith adds the baseline to a -variant flag, unless that is empty and so stands for all variants.
+// ListWith adds the baseline to a -variant flag, unless that is empty and so stands for the default.
 func ListWith(list, baseline string) string {
 	if list == "" || baseline == "" {
 		return list
 	}
 	return list + "," + baseline
-}
-
-// WithBaseline is like [ListWith], but also adds a baseline with parameters to all variants.
-func (inv *Invocation) WithBaseline(list, baseline string) string {
-	if list == "" && Tuned(baseline) {
-		list = strings.Join(namesOf(inv.Variants), ",")
-	}
-	return ListWith(list, baseline)
 }
 
 // BaselineAmong returns the variant that a -baseline flag names, or "" if the flag is empty.

@@ -22,9 +22,16 @@ func namesOf(list []variants.Variant) (names []string) {
 	return names
 }
 
+// everyVariant stands for all in a -variant flag.
+const everyVariant = "all"
+
 // VariantNames returns the names in a -variant flag; see [parameter.Expand].
 func VariantNames(list string, known []string) ([]string, error) {
-	names, err := parameter.Expand(flagset.Split(list), known)
+	names := flagset.Split(list)
+	if i := slices.Index(names, everyVariant); i >= 0 && !slices.Contains(known, everyVariant) {
+		names = slices.Replace(names, i, i+1, known...)
+	}
+	names, err := parameter.Expand(names, known)
 	if err != nil {
 		return nil, fmt.Errorf("variant %w", err)
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
@@ -96,6 +97,25 @@ func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
 		}
 	}
 	return chosen, err
+}
+
+// DefaultVariants returns the -variant flag that xbench run assumes: the main designs and the user's. An engine with
+// commit timestamps also gets the built-in design of its class. A program whose list lacks a main design gets it whole.
+func (inv *Invocation) DefaultVariants() string {
+	wanted := verdict.MainDesigns
+	if slices.ContainsFunc(wanted, func(name string) bool { return !HasVariant(inv.Variants, name) }) {
+		wanted = namesOf(inv.Variants)
+	}
+	for _, v := range inv.Variants {
+		if !inspect.BuiltIn(v) {
+			wanted = append(slices.Clip(wanted), v.Name)
+			if _, err := inspect.Try(v); err == nil && inspect.HasTimestamps(v) { // ChosenVariants reports an error
+				wanted = append(wanted, "pipeline")
+			}
+		}
+	}
+	other := func(name string) bool { return !slices.Contains(wanted, name) }
+	return strings.Join(slices.DeleteFunc(namesOf(inv.Variants), other), ",")
 }
 
 // DesignsOf describes variants for result files.

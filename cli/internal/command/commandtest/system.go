@@ -3,6 +3,7 @@ package commandtest
 import (
 	"context"
 	"runtime"
+	"strings"
 	"time"
 
 	"xidlab/cli/internal/command/base"
@@ -30,7 +31,7 @@ func System(midway func(context.Context)) base.System {
 		HardwareClock: func() error { return nil },
 
 		Measure: func(ctx context.Context, cfg measure.Config) (*measure.Report, error) {
-			cfg.Display = halfway{cfg.Display, func() { midway(ctx) }}
+			cfg.Display = halfway{cfg.Display, func() { midway(ctx) }, map[string]bool{}}
 			return host.Measure(ctx, cfg)
 		},
 		Simulator: formulaSimulator(midway),
@@ -68,19 +69,24 @@ func System(midway func(context.Context)) base.System {
 	}
 }
 
-// halfway calls midway in the middle of each stage of samples.
+// halfway calls midway before each sample of a case but its first.
 type halfway struct {
 	measure.Display
 	midway func()
+	begun  map[string]bool
 }
 
-func (h halfway) Samples(done, total int, left time.Duration, next string) {
+func (h halfway) Left(left time.Duration, doing string) {
+	if h.Display.Left(left, doing); !strings.Contains(doing, "/variant=") {
+		return
+	}
 	// Quick runs use one P, until the run restores the setting. Each sample forces collections, and with two Ps
 	// runtime.GC spins whenever the kernel has descheduled the sweeper.
 	runtime.GOMAXPROCS(testsize.Pick(1, 2))
-	if h.Display.Samples(done, total, left, next); done == total/2 {
+	if h.begun[doing] {
 		h.midway()
 	}
+	h.begun[doing] = true
 }
 
 // formulaSimulator builds nothing. rwmutex is limited by its lock, sharded loses a commit on the

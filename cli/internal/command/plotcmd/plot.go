@@ -30,13 +30,16 @@ func Command(inv *base.Invocation) *flagset.Command {
 without one it is the newest in the folder ` + base.ResultsDir + `. It may also be the file
 of one prediction, whose plots are always slides.
 
-A single file is a 16:9 slide with one mode if it is a PDF, if it shows a sweep, or if you
-give -variant or -mode. Any other has the same layout as in a folder.
+A PDF without -kind gets the five slides of a default run, and the newest prediction
+beside that run as a sixth. Any other single file is a 16:9 slide with one mode if it is
+a PDF, if it shows a sweep, or if you give -variant or -mode. Otherwise it has the same
+layout as in a folder.
 
 KINDS
 ` + kindHelp() + `
 EXAMPLES
   xbench plot
+  xbench plot -o review.pdf
   xbench plot results/*/20260102T030405Z.json -o plots
   xbench plot -kind horizon,memory -o plots
   xbench plot -kind scorecard -baseline procarray -o gain.png

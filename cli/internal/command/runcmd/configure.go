@@ -19,14 +19,18 @@ func configure(inv *base.Invocation, f *runFlags) (c measure.Config, err error) 
 	c = f.cfg
 	c.Duration, c.Store, c.Rows = given(f, "duration", c.Duration), given(f, "store", c.Store), given(f, "rows", c.Rows)
 	c.Goroutines, c.MemoryCap = given(f, "goroutines", c.Goroutines), given(f, "memory-cap", c.MemoryCap)
-	c.Workloads, c.GC, c.OwnVariants = flagset.Split(f.workload), flagset.Split(f.gc), f.variant != ""
+	c.Workloads, c.GC, c.OwnVariants = flagset.Split(f.workload), flagset.Split(f.gc), f.variant != "" && f.variant != "all"
 	c.Pinned = map[flagset.Pinned][]bool{
 		flagset.PinnedTrue: {true}, flagset.PinnedFalse: {false}, flagset.PinnedBoth: {true, false},
 	}[f.pinned]
 	if c.Rates, err = parseRates(f.rate); err != nil {
 		return c, err
 	}
-	list := inv.WithBaseline(f.variant, f.baseline)
+	list := f.variant
+	if list == "" {
+		list = inv.DefaultVariants()
+	}
+	list = base.ListWith(list, f.baseline)
 	if c.Costs {
 		if err := costsAlone(f); err != nil {
 			return c, err
@@ -35,6 +39,11 @@ func configure(inv *base.Invocation, f *runFlags) (c measure.Config, err error) 
 	}
 	if c.Variants, err = inv.ChosenVariants(list); err != nil {
 		return c, err
+	}
+	for _, v := range inv.Variants {
+		if f.variant == "" && !c.Costs && !base.HasVariant(c.Variants, v.Name) {
+			c.Omitted++
+		}
 	}
 	c.Variants = inv.Resolved(c.Variants)
 	if c.Baseline, err = base.BaselineAmong(f.baseline, c.Variants); err == nil {

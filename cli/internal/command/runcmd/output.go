@@ -68,18 +68,26 @@ func present(inv *base.Invocation, out output, rec *result.Recorder, draw bool) 
 	return exit.Join(fileErr, err)
 }
 
-// writeDrawings writes the plots and the report, and returns the lines that name them.
+// writeDrawings writes the report, and the slides of a review. A run of named workloads gets all its plots instead. It
+// returns the lines that name them.
 func writeDrawings(page *report.Report, r *measured.Run, stem string) (paths string, err error) {
-	charts := plot.Charts(r)
-	plots, plotErr := plot.Write(charts, stem)
-	err = atomicfile.Replace(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) })
-	if err == nil {
-		paths = "report   " + stem + ".html\n"
-	}
-	if len(plots) > 0 {
-		if path := stem + "-" + mainPlot(charts).Name + ".svg"; slices.Contains(plots, path) {
-			paths += "plot     " + path + "\n"
+	var plotErr error
+	if slides := plot.Slides(r); len(slides) > 0 {
+		if plotErr = report.WriteSlides(stem+"-slides.pdf", slides); plotErr == nil {
+			paths = "slides   " + stem + "-slides.pdf\n"
 		}
+		for _, c := range slides {
+			plotErr = cmp.Or(plotErr, c.WriteFile(stem+"-"+c.Name+".svg"))
+		}
+	} else if charts := plot.Charts(r); len(charts) > 0 {
+		var plots []string
+		plots, plotErr = plot.Write(charts, stem)
+		if path := stem + "-" + mainPlot(charts).Name + ".svg"; slices.Contains(plots, path) {
+			paths = "plot     " + path + "\n"
+		}
+	}
+	if err = atomicfile.Replace(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) }); err == nil {
+		paths = "report   " + stem + ".html\n" + paths
 	}
 	return paths, cmp.Or(err, plotErr)
 }

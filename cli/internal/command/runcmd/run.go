@@ -16,17 +16,18 @@ import (
 func Command(inv *base.Invocation) *flagset.Command {
 	f, fs := newRunFlags()
 	return &flagset.Command{
-		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, recommend one and write a report.",
-		LongHelp: `Has seven stages: a short correctness check, an endurance run of many goroutines on one
-manager, interleaved samples of every workload, YCSB and TPC-B on an MVCC store,
-response times, the store with longer transactions, and a final of the store's
-fastest variants. The store decides the ranking.
+		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, recommend one, and write slides and a report.",
+		LongHelp: `Compares rwmutex, sharded, epoch and your own designs. The stages are a short correctness
+check, an endurance run of many goroutines on one manager, pinned threads, the padding
+of epoch's pool, and YCSB and TPC-B on an MVCC store, with and without added work.
+The store decides the ranking.
 A variant that violates the contract, grows or stalls its horizon is not recommended.
-With -workload, -trace, -pace or -costs, only the check and those workloads run.
+With named workloads, -trace, -pace or -costs, only the check and those workloads run.
 ^C keeps what was measured; -resume continues.
 
 EXAMPLES
-  xbench run                                       everything: under five minutes
+  xbench run                                       a verdict and five slides, in under a minute
+  xbench run -variant all -workload all            every design and every microbenchmark
   xbench run -quick                                a first look
   xbench run -with ./mine                          with your own manager
   xbench run -baseline procarray                   all speed-ups over that variant
@@ -43,7 +44,7 @@ EXAMPLES
   xbench run -rate 200k,2M -workload txn           response times at these rates
   xbench run -explain -workload txn-snapshot       with internal counters
   xbench run -costs                                the cost of each operation
-  xbench run -quick -json | jq '.rows[].variant'   machine-readable output
+  xbench run -quick -json | jq '.recommendation'   machine-readable output
 
 EXIT CODES
   0    the run is complete, and no variant violated the contract

@@ -60,7 +60,7 @@ func TestFlagsBecomeOptions(t *testing.T) {
 		c, err := configure(commandtest.Invocation(io.Discard, io.Discard), f)
 		got := measure.Config{Threads: c.Threads, CPUs: c.CPUs, Pinned: c.Pinned, GC: c.GC, Duration: c.Duration,
 			Endure: c.Endure, Store: c.Store, Rows: c.Rows, Goroutines: c.Goroutines, MemoryCap: c.MemoryCap}
-		if err != nil || !reflect.DeepEqual(got, want) || c.OwnVariants || len(c.Variants) != len(variants.All) {
+		if err != nil || !reflect.DeepEqual(got, want) || c.OwnVariants || len(c.Variants) != 3 || c.Omitted != len(variants.All)-3 {
 			t.Errorf("%q: %+v, %v", args, c, err)
 		}
 	}

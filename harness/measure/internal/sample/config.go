@@ -29,29 +29,13 @@ type Config struct {
 	// exceed the budget. Most of the time goes to the lowest and highest thread counts in the headline
 	// mode, which is the mode that best represents a server (see [measured.ModeRank]).
 	Budget time.Duration
-	// Strict lets the cases outside the headline mode have as few as one sample, before the budget is exceeded.
-	// Those of the headline mode then get MinRounds samples at every thread count.
-	Strict bool
 	// Wanted, if not nil, reports whether to measure a variant on a workload at a thread count. The
 	// reference cases are always measured.
 	Wanted func(variant, load string, threads int) bool
-	// HeadlineLoads are further workloads, measured only in the headline mode and without latencies.
-	HeadlineLoads []workload.Load
-	// Curve has those of Threads that only add points to a scaling curve. Their cases are measured in the headline
-	// mode, in every second round, and without latencies. Without MinRounds and Store, they get at least six samples.
-	// With Store, they go to [measured.Stages.Curve].
-	Curve []int
-	// Weight, if not nil, replaces the rule by which [Config.Budget] favours thread counts. It returns
-	// how many samples a case of the headline mode gets in each round. With 0, and in the other modes,
-	// a case gets only a few samples in all.
-	Weight func(load string, threads int) int
 	// MinRounds, if not 0, is the minimum number of rounds, in place of what a confidence interval needs.
-	// Cases without a sample in each round may then get just one.
 	MinRounds int
-	// Store records the cases with [result.Recorder.PutStore], without reference cases.
-	Store bool
-	// Into, if not nil, selects another list of the stages for the cases of Store. Measure replaces that list.
-	// These cases get response times at each of Rates, but no closed loop and no latencies of calls. Each
+	// Into, if not nil, selects a list of the stages for the cases. Measure replaces that list, and adds no reference
+	// cases. These cases get response times at each of Rates, but no closed loop and no latencies of calls. Each
 	// quantile of these times is the median of that quantile in the samples.
 	Into func(*measured.Stages) *[]measured.Row
 	// Facts, if not nil, describes a workload for its rows.
@@ -85,7 +69,7 @@ type Config struct {
 	// measured in the first mode, at each rate and in a closed loop. See [measured.Response].
 	Rates []float64
 	// ResponseSamples, if not 0, adds response times in the headline mode at the highest thread count. These cases
-	// get so many samples at each rate, and keep [measured.Response.Samples]. With Weight, only the first load gets them.
+	// get so many samples at each rate, and keep [measured.Response.Samples].
 	ResponseSamples int
 
 	Clock    pin.Clock      // the clock that times the measurement windows and latencies
@@ -104,7 +88,6 @@ type Mode struct {
 
 // Progress reports how far a measurement has advanced.
 type Progress struct {
-	Done, Total int           // number of samples taken so far, and in the whole run
-	Left        time.Duration // estimated from the samples so far
-	Row         string        // the benchmark case being measured
+	Left time.Duration // estimated from the samples so far
+	Row  string        // the benchmark case being measured
 }

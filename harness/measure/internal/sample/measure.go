@@ -108,15 +108,12 @@ func (m *measurement) earlierRows() []measured.Row {
 	if m.cfg.Into != nil {
 		return *m.cfg.Into(&m.rec.Run().Stages)
 	}
-	if m.cfg.Store {
-		return slices.Concat(m.rec.Run().Store, m.rec.Run().Lengths, m.rec.Run().Curve)
-	}
 	return m.rec.Run().Rows
 }
 
 func (m *measurement) all(ctx context.Context) error {
 	s, round := m.schedule, 0
-	unchecked := m.cfg.CheckPinning && m.cfg.headline().Pinned
+	unchecked := m.cfg.CheckPinning && m.cfg.Headline().Pinned
 	for ; s.unfinished(); round++ {
 		before := s.done
 		if err := m.round(ctx, round, kind{}); err != nil {
@@ -162,15 +159,15 @@ func (k kind) special() bool { return k != kind{} }
 func (m *measurement) round(ctx context.Context, round int, k kind) error {
 	s := m.schedule
 	rng := rand.New(rand.NewPCG(m.cfg.Seed, uint64(round)))
-	for _, t := range ordered(s.turns(k), rng) {
+	for _, t := range ordered(s.tasks, rng) {
 		if k.special() && len(t.extras) == 0 || !k.special() && !s.due(t, round) {
 			continue
 		}
 		m.setGC(t.group[0].mode.GC)
 		seed := rng.Uint64() // the same for all variants
-		samples, left := s.left()
+		left := s.left()
 		began := time.Now()
-		for i, c := range shuffled(t.group, rng) {
+		for _, c := range shuffled(t.group, rng) {
 			if !k.special() && t.taken < c.rounds {
 				continue // it was measured before an interruption
 			}
@@ -178,7 +175,7 @@ func (m *measurement) round(ctx context.Context, round int, k kind) error {
 				return err
 			}
 			if m.cfg.Progress != nil {
-				m.cfg.Progress(Progress{Done: s.done + i, Total: s.done + samples, Left: left, Row: c.row.Name()})
+				m.cfg.Progress(Progress{Left: left, Row: c.row.Name()})
 			}
 			if err := m.slice(ctx, c, seed, k, s.window(t, k)); err != nil {
 				return err
@@ -225,7 +222,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		}
 		_, keep := c.load.(reusable)
 		keep = keep && !c.heavy
-		weigh, before := keep && c.kept == nil && !m.cfg.Store, uint64(0)
+		weigh, before := keep && c.kept == nil && m.cfg.Into == nil, uint64(0)
 		if weigh {
 			before = readMemory().HeapAlloc
 		}
@@ -257,6 +254,11 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 				m.note("%s does not run %s: %v", c.row.Variant, c.load.Name(), err)
 			}
 			return nil
+		case errors.As(err, &broken) && c.row.Variant == measured.Reference: // an unsafe manager may confuse the store
+			if c.dropped = try == maxTries; c.dropped {
+				m.note("%s has no figure on the manager that costs nothing: %v", c.row.FullName(), err)
+				return nil
+			}
 		case errors.As(err, &broken):
 			c.dropped = true
 			m.rec.Fail(&c.row, err)
@@ -396,14 +398,6 @@ func (m *measurement) save() error {
 	var list []measured.Row // for into
 	if into != nil {
 		put = func(row measured.Row) error { list = append(list, row); return nil }
-	} else if m.cfg.Store {
-		put = func(row measured.Row) error {
-			if !slices.Contains(m.cfg.Curve, row.Threads) {
-				return m.rec.PutStore(row)
-			}
-			list, into = append(list, row), func(s *measured.Stages) *[]measured.Row { return &s.Curve }
-			return nil
-		}
 	}
 	for _, g := range m.groups {
 		for _, c := range g {

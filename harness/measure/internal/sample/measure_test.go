@@ -121,12 +121,10 @@ func TestMeasure(t *testing.T) {
 	second := good()
 	second.Name = "second"
 	cfg := small(t, []variants.Variant{good(), second}, "txn", "txn-snapshot/active=3", "retain")
-	done := -1
 	cfg.Progress = func(p Progress) {
-		if p.Done != done+1 || p.Total < p.Done || p.Row == "" {
-			t.Errorf("progress went from %d to %+v", done, p)
+		if p.Left <= 0 || p.Row == "" {
+			t.Errorf("the progress is %+v", p)
 		}
-		done = p.Done
 	}
 	r, notes, err := measure(t, t.Context(), cfg)
 	if err != nil || len(notes) > 0 {
@@ -309,7 +307,8 @@ func TestBrokenLater(t *testing.T) {
 	cfg := small(t, []variants.Variant{late}, "txn")
 	cfg.Threads = []int{1}
 	perRound := len(references(1)) + 1
-	cfg.Progress = func(p Progress) { saved = p.Done >= perRound } // after each round
+	begun := 0
+	cfg.Progress = func(Progress) { begun++; saved = begun > perRound } // after each round
 	r, _, err := measure(t, t.Context(), cfg)
 	if !errors.Is(err, exit.ErrBroken) {
 		t.Fatalf("got %v, want exit.ErrBroken", err)
@@ -519,5 +518,16 @@ func TestATimedSampleForcesOneCollection(t *testing.T) {
 		if runtime.ReadMemStats(&after); err != nil || after.NumForcedGC-before.NumForcedGC != want {
 			t.Errorf("timing every %d calls: %d collections, %v", sample, after.NumForcedGC-before.NumForcedGC, err)
 		}
+	}
+}
+
+// The unsafe manager of the store may confuse it. That is no violation, and costs no other variant its figures.
+func TestAFailingReferenceIsLeftOut(t *testing.T) {
+	unsafe := variants.Variant{Name: measured.Reference, New: func() core.Manager { return hasty{rwmutex.New()} }}
+	cfg := small(t, []variants.Variant{good(), unsafe}, "txn")
+	cfg.Threads, cfg.Into = []int{1}, intoStore
+	r, notes, err := measure(t, t.Context(), cfg)
+	if err != nil || len(r.Failures) > 0 || len(r.Store) != 1 || len(notes) != 1 {
+		t.Errorf("%v; the notes are %q, and the cases %+v", err, notes, r.Store)
 	}
 }

@@ -35,7 +35,7 @@ func (m *measurement) checkPinning(ctx context.Context, trial trialFunc) error {
 	if m.rec.Run().Facts.PinningChecked {
 		return nil // before an interruption
 	}
-	m.setGC(m.cfg.headline().GC)
+	m.setGC(m.cfg.Headline().GC)
 	var gross, slight []string
 	for _, v := range m.cfg.Variants {
 		worst, text := 0.0, ""
@@ -56,7 +56,7 @@ func (m *measurement) checkPinning(ctx context.Context, trial trialFunc) error {
 	}
 	m.rec.Update(func(s *measured.Stages) { s.Facts.PinningChecked = true })
 	advice := "; compare with -pinned=false -gc=ballast." // without -gc, that flag turns the Go GC off
-	if m.cfg.headline().GC != GCBallast {
+	if m.cfg.Headline().GC != GCBallast {
 		advice = "; compare with -pinned=false."
 	}
 	switch all := slices.Concat(gross, slight); {
@@ -96,7 +96,7 @@ func (m *measurement) suspects(variant string) []*cell {
 		return float64(c.row.Slices[0].Contamination.Voluntary) / c.row.Slices[0].Seconds
 	}
 	cells := slices.DeleteFunc(slices.Concat(m.groups...), func(c *cell) bool {
-		return c.row.Variant != variant || c.mode != m.cfg.headline() || c.dropped || len(c.row.Slices) == 0 ||
+		return c.row.Variant != variant || c.mode != m.cfg.Headline() || c.dropped || len(c.row.Slices) == 0 ||
 			c.row.Threads > len(m.cfg.CPUs) || sleeps(c) < leastSleeps
 	})
 	slices.SortStableFunc(cells, func(a, b *cell) int { return cmp.Compare(sleeps(b), sleeps(a)) })
@@ -136,7 +136,7 @@ func (m *measurement) trial(ctx context.Context, c *cell, pinned bool) (rate flo
 
 // unpin makes the headline mode an unpinned one. The pinned modes keep a few samples.
 func (c *Config) unpin() {
-	for _, mode := range []Mode{{GC: c.Modes[0].GC}, {GC: c.headline().GC}} {
+	for _, mode := range []Mode{{GC: c.Modes[0].GC}, {GC: c.Headline().GC}} {
 		if !slices.Contains(c.Modes, mode) {
 			c.Modes = append(slices.Clip(c.Modes), mode)
 		}

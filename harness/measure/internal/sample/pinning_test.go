@@ -65,7 +65,7 @@ func TestWaitingVariantIsRankedUnpinned(t *testing.T) {
 	} {
 		cfg := small(t, []variants.Variant{good(), waits}, "txn")
 		cfg.Modes, cfg.CPUs, cfg.Threads, cfg.Slices = []Mode{{Pinned: true, GC: GCOff}}, []int{0}, []int{1}, 1
-		cfg.HeadlineLoads, cfg.MayUnpin, cfg.Untimed = loads(t, "session-txn"), c.mayUnpin, true
+		cfg.Loads, cfg.MayUnpin, cfg.Untimed = loads(t, "txn", "session-txn"), c.mayUnpin, true
 		resumed := cfg
 		m := afterFirstRound(t, &cfg)
 		err := m.checkPinning(t.Context(), func(_ context.Context, of *cell, pinned bool) (float64, error) {

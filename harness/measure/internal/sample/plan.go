@@ -19,7 +19,6 @@ type cell struct {
 	mode    Mode
 	manager func() core.Manager // nil for a reference
 	dropped bool                // it could not be measured, or its figures are worth nothing
-	untimed bool                // it has no latency sample
 	typical bool                // see responding
 	precise bool                // see Config.ResponseSamples
 	kept    *sliceRun           // the previous sample, if the load is reusable
@@ -49,7 +48,7 @@ type group []*cell
 // plan returns the groups, in the order of the tables.
 func plan(cfg *Config) (groups []group) {
 	for _, threads := range cfg.Threads {
-		if cfg.Store {
+		if cfg.Into != nil {
 			break
 		}
 		var g group
@@ -62,31 +61,23 @@ func plan(cfg *Config) (groups []group) {
 		}
 		groups = append(groups, g)
 	}
-	for i, load := range slices.Concat(cfg.Loads, cfg.HeadlineLoads) {
-		modes, headlineOnly := cfg.Modes, i >= len(cfg.Loads)
-		if headlineOnly {
-			modes = slices.DeleteFunc(slices.Clone(modes), func(m Mode) bool { return !cfg.covers(cfg.headline(), m) })
-		}
+	for _, load := range cfg.Loads {
 		var facts measured.RowFacts
 		if cfg.Facts != nil {
 			facts = cfg.Facts(load)
 		}
-		counts, precise := cfg.Threads, cfg.ResponseSamples > 0 && (cfg.Weight == nil || i == 0)
+		counts, precise := cfg.Threads, cfg.ResponseSamples > 0
 		if n := fixedWorkers(load); n > 0 {
 			counts = []int{n}
 		}
-		for _, mode := range modes {
+		for _, mode := range cfg.Modes {
 			for _, threads := range counts {
-				point := slices.Contains(cfg.Curve, threads)
-				if point && !cfg.covers(cfg.headline(), mode) {
-					continue
-				}
 				var g group
 				for _, v := range cfg.Variants {
 					if cfg.Wanted == nil || cfg.Wanted(v.Name, load.Name(), threads) {
 						c := newCell(load, v.Name, v.New, threads, mode)
-						c.untimed, c.typical = headlineOnly || point, cfg.Into != nil
-						c.precise = precise && mode == cfg.headline() && threads == slices.Max(counts)
+						c.typical = cfg.Into != nil
+						c.precise = precise && mode == cfg.Headline() && threads == slices.Max(counts)
 						c.row.Facts = facts
 						g = append(g, c)
 					}
@@ -135,8 +126,8 @@ func splitName(name string) (string, []measured.Param) {
 // sampled reports whether latencies of g are sampled: those of the first mode and
 // of the headline mode.
 func (g group) sampled(cfg *Config) bool {
-	return !cfg.Untimed && !g[0].untimed && g[0].manager != nil &&
-		(cfg.covers(cfg.Modes[0], g[0].mode) || cfg.covers(cfg.headline(), g[0].mode))
+	return !cfg.Untimed && g[0].manager != nil &&
+		(cfg.covers(cfg.Modes[0], g[0].mode) || cfg.covers(cfg.Headline(), g[0].mode))
 }
 
 // shuffled returns a copy of list in random order.

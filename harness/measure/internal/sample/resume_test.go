@@ -28,8 +28,9 @@ func TestResume(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	cfg.Progress = func(p Progress) {
-		if p.Done == 2*perRound+3 {
+	taken := 0
+	cfg.Progress = func(Progress) {
+		if taken++; taken == 2*perRound+4 {
 			cancel()
 		}
 	}
@@ -43,8 +44,7 @@ func TestResume(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	taken := -1
-	cfg.Progress = func(p Progress) { taken = p.Total }
+	taken, cfg.Progress = 0, func(Progress) { taken++ }
 	if _, err := Measure(t.Context(), cfg, rec); err != nil {
 		t.Fatal(err)
 	}

@@ -15,7 +15,7 @@ const (
 	minWindow, maxWindow = 5 * time.Millisecond, 250 * time.Millisecond
 
 	minSlices, maxSlices = 3, 100
-	// With rankingRounds, package summary can rank ten variants on each workload.
+	// With rankingRounds, package verdict can rank ten variants on each workload.
 	// Windows shrink before the rounds fall below it.
 	rankingRounds = 18
 	// From ampleRounds on, the rows of other modes get an interval too.
@@ -28,7 +28,6 @@ type priority int
 const (
 	headline   priority = iota // headline mode, fewest and most threads
 	supporting                 // its other thread counts, and the reference rows
-	curvePoint                 // see Config.Curve
 	otherMode
 )
 
@@ -36,7 +35,6 @@ const (
 type task struct {
 	group
 	priority priority
-	weight   int           // samples in each round, if the priority is headline
 	crowded  bool          // more threads than CPUs
 	extras   []kind        // latency and response samples still to take
 	taken    int           // throughput samples of each row
@@ -53,27 +51,19 @@ type schedule struct {
 	rounds int
 	base   time.Duration // window of a throughput sample
 	done   int           // samples
-	spared int           // samples of each row in the other modes; see Config.Strict
 }
 
 func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 	s := &schedule{cfg: cfg, end: now.Add(cfg.Budget)}
-	ranked := slices.DeleteFunc(slices.Clone(cfg.Threads), func(n int) bool { return slices.Contains(cfg.Curve, n) })
 	for _, g := range groups {
 		c := g[0]
 		threads := c.row.Threads
-		t := &task{group: g, priority: supporting, weight: 1, crowded: len(cfg.CPUs) > 0 && threads > len(cfg.CPUs), overhead: c.expectedOverhead()}
+		t := &task{group: g, priority: supporting, crowded: len(cfg.CPUs) > 0 && threads > len(cfg.CPUs), overhead: c.expectedOverhead()}
 		switch {
 		case c.manager == nil:
-		case c.mode != cfg.headline():
+		case c.mode != cfg.Headline():
 			t.priority = otherMode
-		case slices.Contains(cfg.Curve, threads):
-			t.priority = curvePoint
-		case cfg.Weight != nil:
-			if w := cfg.Weight(c.load.Name(), threads); w > 0 {
-				t.priority, t.weight = headline, w
-			}
-		case fixedWorkers(c.load) > 0 || threads == slices.Min(ranked) || threads == slices.Max(ranked):
+		case fixedWorkers(c.load) > 0 || threads == slices.Min(cfg.Threads) || threads == slices.Max(cfg.Threads):
 			t.priority = headline
 		}
 		if g.sampled(cfg) {
@@ -98,15 +88,19 @@ func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 
 // expectedOverhead stands in until a sample of the row has been timed.
 func (c *cell) expectedOverhead() time.Duration {
-	overhead := 2*time.Millisecond + time.Duration(c.row.Threads)*200*time.Microsecond
+	const perThread, perGoroutine, perRow = 200 * time.Microsecond, 30 * time.Microsecond, 170 * time.Nanosecond
+	overhead := 2*time.Millisecond + time.Duration(c.row.Threads)*perThread
+	if l, ok := c.load.(interface{ Rows() int }); ok {
+		overhead = 2*time.Millisecond + time.Duration(c.row.Threads)*perGoroutine + time.Duration(l.Rows())*perRow
+	}
 	if c.mode.GC != GCBallast {
 		overhead += 8 * time.Millisecond
 	}
 	return overhead
 }
 
-// headline returns the mode that gets most of the budget.
-func (c *Config) headline() Mode {
+// Headline returns the mode that gets most of the budget.
+func (c *Config) Headline() Mode {
 	return slices.MaxFunc(c.Modes, func(a, b Mode) int {
 		return measured.ModeRank(a.Pinned != c.unpinned, string(a.GC)) - measured.ModeRank(b.Pinned != c.unpinned, string(b.GC))
 	})
@@ -145,37 +139,15 @@ func (s *schedule) bounds() (least, most int) {
 // wanted returns how many throughput samples each row of t gets in all.
 func (s *schedule) wanted(t *task) int {
 	least, most := s.bounds()
-	floor := 1
-	plotted := t.priority != otherMode && t.group[0].manager != nil && !s.cfg.Store
-	if plotted && (s.cfg.Strict || s.cfg.MinRounds == 0) {
-		floor = least
-	}
 	switch {
-	case least == most:
+	case least == most, t.priority == headline:
 		return s.rounds
-	case t.priority == headline:
-		return s.rounds * t.weight
-	case t.priority == curvePoint:
-		return max((s.rounds+1)/2, floor)
-	case s.cfg.MinRounds > 0:
-		return max(s.rounds/4, floor)
 	case t.priority == supporting:
-		return max(s.rounds/4, least)
-	case s.rounds >= ampleRounds && s.cfg.Weight == nil:
-		return least
+		return max(s.rounds/4, stats.Need(stats.DefaultConfidence))
+	case s.rounds >= ampleRounds:
+		return stats.Need(stats.DefaultConfidence)
 	}
-	return minSlices - s.spared
-}
-
-// turns lists each task as often as it can get a sample in one round.
-func (s *schedule) turns(k kind) (turns []*task) {
-	if k.special() {
-		return s.tasks
-	}
-	for _, t := range s.tasks {
-		turns = append(turns, slices.Repeat([]*task{t}, t.weight)...)
-	}
-	return turns
+	return minSlices
 }
 
 // due reports whether t gets a sample in a round. All do in the first. If the
@@ -193,16 +165,15 @@ func (s *schedule) unfinished() bool {
 // plan fits the number of rounds, or else the window, to the time that is left.
 func (s *schedule) plan(now time.Time) {
 	fits := func() bool {
-		_, left := s.left()
-		return left <= s.end.Sub(now)
+		return s.left() <= s.end.Sub(now)
 	}
 	least, most := s.bounds()
 	for _, t := range s.tasks {
 		if t.priority == headline {
-			least = max(least, (t.taken+t.weight-1)/t.weight) // completes a round that was interrupted
+			least = max(least, t.taken) // completes a round that was interrupted
 		}
 	}
-	s.base, s.rounds, s.spared = targetWindow, max(least, most), 0
+	s.base, s.rounds = targetWindow, max(least, most)
 	if s.cfg.Into != nil {
 		s.base = minWindow // these samples are long already, so more of them help most
 	}
@@ -218,9 +189,6 @@ func (s *schedule) plan(now time.Time) {
 	}
 	for s.rounds > least && !fits() {
 		s.rounds--
-	}
-	for s.cfg.Strict && s.spared < minSlices-1 && !fits() {
-		s.spared++
 	}
 }
 
@@ -272,12 +240,11 @@ func (s *schedule) did(t *task, k kind, took time.Duration) {
 	t.overhead = (t.overhead + max(took/time.Duration(len(t.group))-window-ramp(window), 0)) / 2
 }
 
-// left returns the number of samples still to take, and their expected duration.
-func (s *schedule) left() (samples int, duration time.Duration) {
+// left returns the expected duration of the samples still to take.
+func (s *schedule) left() (duration time.Duration) {
 	for _, t := range s.tasks {
 		add := func(n int, k kind) {
 			window := s.window(t, k)
-			samples += n * len(t.group)
 			duration += time.Duration(n*len(t.group)) * (t.overhead + ramp(window) + window)
 		}
 		add(max(s.wanted(t)-t.taken, 0), kind{})
@@ -285,7 +252,7 @@ func (s *schedule) left() (samples int, duration time.Duration) {
 			add(1, k)
 		}
 	}
-	return samples, duration
+	return duration
 }
 
 // FullBudget returns the smallest [Config.Budget] with which the benchmark cases of the headline
@@ -294,15 +261,13 @@ func (s *schedule) left() (samples int, duration time.Duration) {
 func FullBudget(cfg Config) time.Duration {
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
 	_, s.rounds = s.bounds()
-	s.base, s.spared = targetWindow, 0
-	_, duration := s.left()
-	return duration
+	s.base = targetWindow
+	return s.left()
 }
 
 // LeastBudget returns how long the fewest and shortest samples of cfg are expected to take. [Measure] exceeds a
 // smaller [Config.Budget].
 func LeastBudget(cfg Config) time.Duration {
 	cfg.Budget = 0
-	_, duration := newSchedule(&cfg, plan(&cfg), time.Time{}).left()
-	return duration
+	return newSchedule(&cfg, plan(&cfg), time.Time{}).left()
 }

@@ -27,7 +27,7 @@ func simulate(t *testing.T, cfg *Config, slowdown time.Duration) (samples map[pr
 	t.Helper()
 	var start time.Time
 	s := newSchedule(cfg, plan(cfg), start)
-	_, expected = s.left()
+	expected = s.left()
 	take := func(task *task, k kind) {
 		window := s.window(task, k)
 		if window < minWindow || window > maxWindow {
@@ -38,7 +38,7 @@ func simulate(t *testing.T, cfg *Config, slowdown time.Duration) (samples map[pr
 		s.did(task, k, d)
 	}
 	for round := 0; s.unfinished(); round++ {
-		for _, task := range s.turns(kind{}) {
+		for _, task := range s.tasks {
 			if s.due(task, round) {
 				take(task, kind{})
 			} else if task.taken == 0 {
@@ -58,8 +58,8 @@ func simulate(t *testing.T, cfg *Config, slowdown time.Duration) (samples map[pr
 			samples[task.priority] = task.taken
 		}
 	}
-	if n, left := s.left(); n != 0 || left != 0 {
-		t.Errorf("%d samples and %v are left at the end", n, left)
+	if left := s.left(); left != 0 {
+		t.Errorf("%v is left at the end", left)
 	}
 	return samples, expected, took
 }
@@ -127,50 +127,13 @@ func TestOversubscribedWindowsSpanTimeSlices(t *testing.T) {
 	}
 }
 
-func TestWeightsChooseTheSamples(t *testing.T) {
-	cfg := defaultRun(9, 110*time.Second, 1, 2)
-	cfg.Weight = func(_ string, threads int) int { return 2 * (threads - 1) }
-	samples, _, took := simulate(t, cfg, 1)
-	if samples[headline] < 6*samples[supporting] || samples[supporting] < 6 || samples[otherMode] != minSlices || took > cfg.Budget {
-		t.Errorf("samples by priority %v in %v", samples, took)
-	}
-	cfg.Budget, cfg.MinRounds = time.Second, 2
-	if samples, _, _ = simulate(t, cfg, 1); samples[headline] != 4 || samples[supporting] != 1 || samples[otherMode] != 1 {
-		t.Errorf("no time: samples by priority %v", samples)
-	}
-}
-
-func TestStrictBudgetSparesTheOtherModes(t *testing.T) {
-	cfg := small(t, []variants.Variant{good()}, "txn")
-	cfg.Store, cfg.Slices, cfg.Threads, cfg.Modes = true, 0, []int{2}, []Mode{{GC: GCOff}, {GC: GCBallast}}
-	cfg.Budget = LeastBudget(cfg)
-	s := newSchedule(&cfg, plan(&cfg), time.Time{})
-	for _, c := range []struct {
-		strict bool
-		late   time.Duration
-		want   int
-	}{{false, time.Hour, 3}, {true, time.Hour, 1}, {true, time.Millisecond, 2}, {true, 0, 3}} {
-		cfg.Strict = c.strict
-		s.plan(time.Time{}.Add(c.late))
-		if other, main := s.wanted(s.tasks[0]), s.wanted(s.tasks[1]); other != c.want || main != 6 {
-			t.Errorf("%+v: %d samples, and %d in the headline mode", c, other, main)
-		}
-	}
-}
-
 func TestTheHeadlineModeGetsAnIntervalAtEveryThreadCount(t *testing.T) {
-	for _, strict := range []bool{false, true} {
-		cfg := defaultRun(3, time.Second, 1, 2, 4)
-		cfg.Curve, cfg.Weight = []int{2}, func(_ string, threads int) int { return threads / 4 }
-		if cfg.Strict = strict; strict {
-			cfg.MinRounds = 6
-		}
-		s := newSchedule(cfg, plan(cfg), time.Time{})
-		for _, task := range s.tasks {
-			c := task.group[0]
-			if n := s.wanted(task); c.manager != nil && (n == 6) != (c.mode == cfg.headline()) {
-				t.Fatalf("strict: %v; %s gets %d samples", strict, c.row.Name(), n)
-			}
+	cfg := defaultRun(3, time.Second, 1, 2, 4)
+	s := newSchedule(cfg, plan(cfg), time.Time{})
+	for _, task := range s.tasks {
+		c := task.group[0]
+		if n := s.wanted(task); c.manager != nil && (n == 6) != (c.mode == cfg.Headline()) {
+			t.Fatalf("%s gets %d samples", c.row.Name(), n)
 		}
 	}
 }

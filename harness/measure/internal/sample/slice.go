@@ -261,6 +261,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 		}
 		if _, store := r.load.(interface{ LongSamples() }); store && process.CPU > 0 && out.units > 0 {
 			perUnit := float64(process.CPU) / float64(out.units)
+			out.slice.Running = float64(process.CPU) / float64(max(wall, 1))
 			out.metrics = append(out.metrics, workload.Metric{Name: cpuMetric, Value: perUnit})
 		}
 		if r.heapCap != nil {

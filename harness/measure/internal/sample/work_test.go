@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"xidlab/harness/internal/workload"
+	"xidlab/internal/measured"
 	"xidlab/variants"
 )
 
@@ -14,7 +15,7 @@ func (laborious) Work() time.Duration { return time.Millisecond }
 
 func TestSamplesOutlastTheWorkOfAllWorkers(t *testing.T) {
 	cfg := small(t, []variants.Variant{good()}, "txn")
-	cfg.Loads, cfg.Store = []workload.Load{laborious{cfg.Loads[0]}}, true
+	cfg.Loads, cfg.Into = []workload.Load{laborious{cfg.Loads[0]}}, intoStore
 	cfg.Threads, cfg.CPUs = []int{2, 1000}, []int{0, 1}
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
 	few, many := s.window(s.tasks[0], kind{}), s.window(s.tasks[1], kind{})
@@ -26,7 +27,7 @@ func TestSamplesOutlastTheWorkOfAllWorkers(t *testing.T) {
 // With shorter samples, the rates of 4,096 workers added up to about twice the true throughput.
 func TestSamplesOutlastTheStepsOfAllWorkers(t *testing.T) {
 	cfg := small(t, []variants.Variant{good()})
-	cfg.Loads, cfg.Store = []workload.Load{idleStore{}}, true
+	cfg.Loads, cfg.Into = []workload.Load{idleStore{}}, intoStore
 	cfg.Threads, cfg.CPUs = []int{256, 4096}, []int{0, 1}
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
 	s.base = minWindow
@@ -35,3 +36,5 @@ func TestSamplesOutlastTheStepsOfAllWorkers(t *testing.T) {
 		t.Errorf("the windows are %v for 256 workers and %v for 4096", usual, many)
 	}
 }
+
+func intoStore(s *measured.Stages) *[]measured.Row { return &s.Store }

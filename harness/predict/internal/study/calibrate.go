@@ -89,7 +89,7 @@ func NewMeasurement(r *measured.Run, find func(variant, workload string) (w Work
 	if len(reasons) > 0 {
 		lacks += " (" + format.First(reasons, 2) + ")"
 	}
-	return nil, errors.New("it has " + lacks + ": measure with xbench run on an idle machine, with 1, 2 and more threads")
+	return nil, errors.New("it has " + lacks + ": measure with xbench run -workload all on an idle machine, with 1, 2 and more threads")
 }
 
 // undisturbed returns the rates of the samples that ran in parallel, without external load.

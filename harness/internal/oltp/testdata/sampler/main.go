@@ -12,11 +12,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"errors"
-
 	"xidlab/core"
 	"xidlab/harness/internal/oltp"
-	"xidlab/harness/internal/oltp/internal/free"
+	"xidlab/harness/internal/oltp/floor"
 	"xidlab/harness/internal/workload"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
@@ -55,7 +53,7 @@ func main() {
 		}
 		drive(run, workers, steps, ramp)
 		rate := drive(run, workers, steps, window)
-		if _, err := run.Finish(); err != nil && (safe || !lostUpdates(err)) {
+		if _, err := run.Finish(); err != nil {
 			log.Fatal(err)
 		}
 		runtime.GC() // otherwise it could run beside the sample of another process
@@ -64,8 +62,8 @@ func main() {
 }
 
 func manager(name, family string) (m core.Manager, safe bool) {
-	if name == "free" {
-		return free.New(), false
+	if name == "floor" {
+		return floor.New(), false
 	}
 	all := slices.Concat(variants.All, variants.SessionsOnly)
 	i := slices.IndexFunc(all, func(v variants.Variant) bool { return v.Name == name })
@@ -109,11 +107,6 @@ func drive(run workload.Run, workers, steps int, length time.Duration) float64 {
 	}
 	wg.Wait()
 	return float64(commits.Load()) / time.Since(start).Seconds()
-}
-
-func lostUpdates(err error) bool {
-	_, ok := errors.AsType[*oltp.SumError](err)
-	return ok
 }
 
 func onlySessions(m core.Manager) core.Manager {

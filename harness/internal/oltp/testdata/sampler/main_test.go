@@ -15,7 +15,7 @@ func TestManagerFitsTheCase(t *testing.T) {
 		onlySessions, safe bool
 	}{
 		{"epoch", "trace", false, true}, {"epoch", "ycsb-a", false, true}, {"epoch", "equal-trace", true, true},
-		{"hekaton", "equal-trace", true, true}, {"free", "ycsb-a", true, false},
+		{"hekaton", "equal-trace", true, true}, {"floor", "ycsb-a", true, false},
 	} {
 		m, safe := manager(c.variant, c.family)
 		if _, only := core.AsSessionsOnly(m); only != c.onlySessions || safe != c.safe {

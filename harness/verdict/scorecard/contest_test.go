@@ -1,7 +1,6 @@
 package scorecard
 
 import (
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -18,7 +17,7 @@ import (
 
 type speeds map[string]float64
 
-// contest returns a run with a final. sharded wins outside the store. Each round in the store has the given noise.
+// contest returns a run of several designs. sharded wins outside the store. Each round in the store has the given noise.
 func contest(changed speeds, noise float64, seed uint64) *measured.Run {
 	designs := []scorecardtest.Design{
 		{Name: "rwmutex", Store: 1}, {Name: "sharded", Store: 1.1, Alone: 99}, {Name: "epoch", Store: 1.94},
@@ -32,19 +31,14 @@ func contest(changed speeds, noise float64, seed uint64) *measured.Run {
 	}
 	r, rng := scorecardtest.Run(designs...), rand.New(rand.NewPCG(seed, 0))
 	r.Designs = append(r.Designs, scorecardtest.SessionsOnly("osic"), scorecardtest.SessionsOnly("hekaton"))
-	sample := func(variants []string, rounds int) (rows []measured.Row) {
-		for _, d := range designs {
-			if row := scorecardtest.Row(d.Name, "tpc-b", 2, rounds, d.Store); slices.Contains(variants, d.Name) {
-				for i := range row.Slices {
-					row.Slices[i].Seconds *= math.Exp(noise * rng.NormFloat64())
-				}
-				rows = append(rows, row)
-			}
+	r.Store = nil
+	for _, d := range designs {
+		row := scorecardtest.Row(d.Name, "tpc-b", 2, 25, d.Store)
+		for i := range row.Slices {
+			row.Slices[i].Seconds *= math.Exp(noise * rng.NormFloat64())
 		}
-		return rows
+		r.Store = append(r.Store, row)
 	}
-	r.Store = sample(r.Variants(), 6)
-	r.Final = sample(verdict.Finalists(r), 25)
 	return r
 }
 
@@ -54,53 +48,41 @@ func flatText(r *measured.Run, failed ...string) string {
 
 func TestStoreDecides(t *testing.T) {
 	for _, c := range []struct {
-		speeds                     speeds
-		finalists, opening, second string
+		speeds          speeds
+		opening, second string
 	}{
-		{nil, "[rwmutex epoch osic hekaton]",
-			"Choose epoch: it has 1.94× the throughput of rwmutex on 2 CPUs when a transaction takes ",
+		{nil, "Choose epoch: it has 1.94× the throughput of rwmutex on 2 CPUs when a transaction takes ",
 			"epoch, osic and hekaton tie"},
-		{speeds{"hekaton": 3.96}, "[rwmutex epoch osic hekaton]",
-			"Choose hekaton: it has 3.96× the throughput of rwmutex ",
+		{speeds{"hekaton": 3.96}, "Choose hekaton: it has 3.96× the throughput of rwmutex ",
 			"If you need one of these, choose epoch."},
-		{speeds{"epoch-tsc": 3}, "[rwmutex epoch-tsc hekaton]", "Choose epoch-tsc: it has 3.00×", "epoch-tsc 3.00±0%"},
-		{speeds{"epoch-tsc": 4, "epoch": 3}, "[rwmutex epoch epoch-tsc hekaton]",
-			"Choose epoch-tsc: ", "2.00× the throughput of hekaton"},
-		{speeds{"epoch-tsc": 2}, "[rwmutex epoch osic hekaton]", "Choose epoch: ", "tpc-b, 2 workers"},
-		{speeds{"sharded": 1.96}, "[rwmutex sharded epoch osic hekaton]", "Choose sharded or epoch: sharded has 1.96×",
+		{speeds{"epoch-tsc": 3}, "Choose epoch-tsc: it has 3.00×", "epoch-tsc 3.00±0%"},
+		{speeds{"epoch-tsc": 4, "epoch": 3}, "Choose epoch-tsc: ", "2.00× the throughput of hekaton"},
+		{speeds{"epoch-tsc": 2}, "Choose epoch: ", "tpc-b, 2 workers"},
+		{speeds{"sharded": 1.96}, "Choose sharded or epoch: sharded has 1.96×",
 			"sharded, epoch, osic and hekaton tie."},
 	} {
-		r := contest(c.speeds, 0, 0)
-		text, finalists := flatText(r), fmt.Sprint(verdict.Finalists(r))
-		if finalists != c.finalists || !strings.HasPrefix(text, c.opening) || !strings.Contains(text, c.second) {
-			t.Errorf("want %+v, got %s and\n%s", c, finalists, text)
+		if text := flatText(contest(c.speeds, 0, 0)); !strings.HasPrefix(text, c.opening) || !strings.Contains(text, c.second) {
+			t.Errorf("want %+v, got\n%s", c, text)
 		}
 	}
 }
 
-func TestFinalReplacesItsSelection(t *testing.T) {
-	r := contest(nil, 0, 0)
-	r.Store = contest(speeds{"hekaton": 3}, 0, 0).Store
-	if text := flatText(r); !strings.HasPrefix(text, "Choose epoch: it has 1.94× ") || strings.Contains(text, "3.00") {
-		t.Error(text)
-	}
-	if text := flatText(contest(nil, 0, 0), "epoch"); !strings.Contains(text, "choose epoch-tsc.") {
-		t.Errorf("the final decides although it lacks a contender: %s", text)
-	}
-	says(t, flatText(contest(nil, 0, 0), "epoch"), "needs 7 samples, not 6: repeat the run") // those before the final
-}
-
-func TestResumedFinalKeepsItsFinalists(t *testing.T) {
-	r := contest(speeds{"hekaton": 3, "sharded": 1.8}, 0, 0)
-	before := verdict.Finalists(r)
-	for _, row := range r.Final {
-		for i := range row.Slices {
-			row.Slices[i].Seconds *= 1 + speeds{"osic": 1}[row.Variant]
+// Releases up to 0.9.0 measured all variants briefly, and then the fastest ones again.
+func TestFurtherSamplesOfSomeVariantsCount(t *testing.T) {
+	old := func(first, final string) *measured.Run {
+		r := defaultRun("mix 2 rwmutex=1 a=1 b=1 c=1 " + first)
+		for i := range r.Store {
+			r.Store[i].Slices = r.Store[i].Slices[:6]
 		}
+		r.Final = storeRows("mix 2 " + final)
+		return r
 	}
-	if after := verdict.Finalists(r); !slices.Equal(after, before) {
-		t.Errorf("the samples of the final have changed its finalists from %v to %v", before, after)
+	r := old("sharded=2.9 epoch=3", "rwmutex=2 epoch=5")
+	says(t, flatText(r), "Choose epoch: it has 2.50× |sharded 2.42(")
+	if v := verdict.Decide(r); v.Gain.N != 30 || v.Line("sharded").Speedup.N != 6 || len(r.Store[0].Slices) != 6 {
+		t.Errorf("the gain has %d samples, and the stored case %d", v.Gain.N, len(r.Store[0].Slices))
 	}
+	says(t, answer(old("sharded=2.9 epoch=2", "rwmutex=1 epoch=2")), "sharded leads|A ranking needs 7 samples, not 6")
 }
 
 // The noise is that of a shared virtual machine.
@@ -110,10 +92,10 @@ func TestNoisyContests(t *testing.T) {
 	for seed := range uint64(runs) {
 		r := contest(nil, noise, seed)
 		v := verdict.Decide(r)
-		rival := v.Line(v.Choice.Ranked[len(v.Choice.Ranked)-2])
+		rival := v.Line("sharded")
 		ratio := format.Factor(v.Leader.Speedup.Median) + "× the throughput of rwmutex"
 		tabled := v.Leader.Speedup.Median / rival.Speedup.Median
-		paired := func(a, b string) stats.Summary { return stats.Summarize(ratios(r.Final, a, b)) }
+		paired := func(a, b string) stats.Summary { return stats.Summarize(ratios(r.Store, a, b)) }
 		if !strings.Contains(Headline(v), ratio) ||
 			math.Abs(tabled-paired(v.Leader.Variant, rival.Variant).Median) > 1e-9 {
 			t.Fatalf("seed %d: the table differs from the ranking or the headline:\n%s", seed, flatText(r))
@@ -137,9 +119,8 @@ func TestNoisyContests(t *testing.T) {
 
 func TestImpreciseTieKeepsTheFastest(t *testing.T) {
 	r := contest(speeds{"hekaton": 4}, 0, 0)
-	r.Final, r.Store = nil, r.Final
 	for i := range 10 {
-		r.Store[3].Slices[i].Seconds *= 2
+		r.Store[5].Slices[i].Seconds *= 2
 	}
 	text := flatText(r, "sharded", "epoch-tsc")
 	if !strings.HasPrefix(text, "Choose hekaton, ") || !strings.Contains(text, "cannot tell") {
@@ -150,7 +131,7 @@ func TestImpreciseTieKeepsTheFastest(t *testing.T) {
 func TestImpreciseInEitherDirection(t *testing.T) {
 	r := contest(nil, 0, 0)
 	for i := range 10 {
-		r.Final[1].Slices[i].Seconds /= 2 // epoch may lead by far
+		r.Store[2].Slices[i].Seconds /= 2 // epoch may lead by far
 	}
 	if text := flatText(r); !strings.Contains(text, "cannot tell") {
 		t.Error(text)
@@ -169,13 +150,10 @@ func TestUnequalRowLeavesItsColumn(t *testing.T) {
 
 func TestBusyStoreAndClients(t *testing.T) {
 	r := contest(nil, 0, 0)
-	for _, row := range slices.Concat(r.Store, r.Final) {
+	for _, row := range r.Store {
 		for i := range row.Slices {
 			row.Slices[i].Contamination.CoRun = 0.7
 		}
-	}
-	for i := range r.Final {
-		r.Final[i].Metrics = []measured.Metric{{Name: "vacuumed-versions/op"}}
 	}
 	p99 := measured.Latency{Quantiles: []measured.Quantile{{Q: 0.99, Nanoseconds: 42e3}}}
 	for unserved, variant := range []string{"epoch", "hekaton"} {
