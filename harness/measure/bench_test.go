@@ -2,6 +2,7 @@ package measure
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"runtime"
 	"slices"
@@ -61,24 +62,25 @@ func runCopies(b *testing.B, design string) *verdict.Matrix {
 	return verdict.NewMatrix(runWith(b, c))
 }
 
-// delayed is epoch with a known delay in each commit. Embedding costs it its sessions and its CSN hints.
+// delayed is epoch with a known delay in each transaction. Embedding costs it its sessions and its CSN hints.
 type delayed struct {
 	*epoch.Manager
 	rounds int
 	turn   *sync.Mutex // if not nil, the delays take turns
 }
 
-func (m delayed) Commit(x core.Xid) error {
+func (m delayed) Retain(x core.Xid) core.Guard {
 	if m.turn != nil {
 		m.turn.Lock()
 		defer m.turn.Unlock()
 	}
 	runtime.KeepAlive(cpuwork.Compute(uint64(x), m.rounds))
-	return m.Manager.Commit(x)
+	return m.Manager.Retain(x)
 }
 
-// BenchmarkSplit reports how much of a known delay the split finds, in ns. It should give 2 µs of computing to the
-// manager. Under one lock, 50 µs on two CPUs should add as much waiting. Run it on an idle machine, with -benchtime 1x.
+// BenchmarkSplit reports how much of a known delay the split finds, in ns for each attempt. It should give 2 µs of
+// computing to the manager. Under one lock, 50 µs keep the second CPU waiting or spinning for as long. Run it on an idle
+// machine, with -benchtime 1x.
 func BenchmarkSplit(b *testing.B) {
 	c := Config{Workloads: []string{"txn"}, Store: new(true), Duration: new(time.Minute), Threads: []int{2}}
 	add := func(name string, delay time.Duration, turn *sync.Mutex) {
@@ -88,10 +90,17 @@ func BenchmarkSplit(b *testing.B) {
 	add("plain", 0, nil)
 	add("computes", 2*time.Microsecond, nil)
 	add("queues", 50*time.Microsecond, new(sync.Mutex))
-	lines := verdict.Decide(runWith(b, c)).Lines
+	r := runWith(b, c)
+	lines := verdict.Decide(r).Lines
 	for _, l := range lines[1:] {
-		b.ReportMetric(l.Split.Manager-lines[0].Split.Manager, l.Variant+"-manager-ns")
-		b.ReportMetric(l.Split.Waiting-lines[0].Split.Waiting, l.Variant+"-waiting-ns")
+		commits := 1.0 // for each attempt, in the geometric mean
+		for _, row := range r.Store {
+			if conflicts, _ := row.Metric("write-conflicts-percent"); row.Variant == l.Variant {
+				commits *= math.Pow(1-conflicts/100, 1/float64(len(l.Speedup.Cases)))
+			}
+		}
+		b.ReportMetric(commits*(l.Split.Manager-lines[0].Split.Manager), l.Variant+"-manager-ns")
+		b.ReportMetric(commits*(l.Split.Waiting-lines[0].Split.Waiting), l.Variant+"-waiting-ns")
 	}
 }
 
