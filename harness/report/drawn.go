@@ -10,45 +10,26 @@ import (
 
 // A drawing is a figure as a page needs it.
 type drawing struct {
-	Own, Twin           template.HTML // in both scales; Twin is "" if there is only one
-	OwnScale, TwinScale string
-	Wide                bool          // Own is in landscape format
-	Narrow              template.HTML // replaces a wide Own on small screens, or ""
+	Own    template.HTML
+	Wide   bool          // Own is in landscape format
+	Narrow template.HTML // replaces a wide Own on small screens, or ""
 }
 
-// svg draws a figure. With alternatives it adds the narrow layout or the other scale.
-func svg(f *figure, alternatives bool) (d drawing, err error) {
-	wide, err := f.Chart.InlineWide(f.ID + "-own")
-	if err != nil {
-		return d, err
+// svg draws a figure. A wide one also gets the layout for small screens.
+func svg(f *figure) (d drawing, err error) {
+	own, err := f.Chart.InlineWide(f.ID + "-own")
+	var small string
+	if d.Wide = own != ""; err == nil && !d.Wide {
+		own, err = f.Chart.Inline(f.ID + "-own")
+	} else if err == nil {
+		small, err = f.Chart.Inline(f.ID + "-narrow")
 	}
-	if wide != "" {
-		d.Own, d.Wide = template.HTML(wide), true
-		if alternatives {
-			d.Narrow, err = inline(f.Chart, f.ID+"-narrow")
-		}
-		return d, err
-	}
-	if d.Own, err = inline(f.Chart, f.ID+"-own"); err != nil {
-		return d, err
-	}
-	if twin := f.Chart.Twin(); twin != nil && alternatives {
-		d.OwnScale, d.TwinScale = "linear", "logarithmic"
-		if strings.HasSuffix(twin.Name, "-linear") {
-			d.OwnScale, d.TwinScale = d.TwinScale, d.OwnScale
-		}
-		d.Twin, err = inline(twin, f.ID+"-twin")
-	}
+	d.Own, d.Narrow = template.HTML(own), template.HTML(small)
 	return d, err
 }
 
-func inline(c *plot.Chart, id string) (template.HTML, error) {
-	s, err := c.Inline(id)
-	return template.HTML(s), err
-}
-
-// Caption explains how to read the points. It omits the machine and the caveats, which the report
-// states once.
+// Caption explains how to read the points. It omits the machine, which the report states once, and the
+// caveats, which are folded.
 func (f *figure) Caption() []string {
 	lines := slices.DeleteFunc(f.Chart.Caption(), func(line string) bool { return strings.Contains(line, f.machine) })
 	for i := range lines {
@@ -71,12 +52,8 @@ func (f *figure) Data() (tables []*dataTable) {
 
 func dataOf(c *plot.Chart, head []string, rows [][]string) *dataTable {
 	t := &dataTable{Caption: literal(c.About() + ". ? marks an unreliable " + c.Points() + ".")}
-	series := map[string]bool{}
-	for _, s := range c.Series() {
-		series[s.Name] = true
-	}
 	for _, h := range head {
-		if name, _, _ := strings.Cut(h, " (hypothetical)"); series[name] {
+		if name, _, _ := strings.Cut(h, " (hypothetical)"); slices.Contains(c.Series(), name) {
 			t.variant(name)
 			t.Columns[len(t.Columns)-1].Head += richText(h[len(name):])
 			continue

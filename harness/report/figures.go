@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"xidlab/harness/report/plot"
@@ -46,19 +45,6 @@ func (m *model) overview(r *measured.Run) *figure {
 		return list[0]
 	}
 	return nil
-}
-
-// colours are those of the variants in the charts.
-func (m *model) colours() map[string]string {
-	of := map[string]string{}
-	for _, charts := range append(slices.Collect(maps.Values(m.charts)), m.predictions) {
-		for _, c := range charts {
-			for _, s := range c.Series() {
-				of[s.Name] = s.Color
-			}
-		}
-	}
-	return of
 }
 
 func commandOf(r *measured.Run) *shellCommand {

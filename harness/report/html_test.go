@@ -29,6 +29,11 @@ func TestSizeAndOrder(t *testing.T) {
 		if len(page) > 1_500_000 {
 			t.Errorf("%s: %d bytes", name, len(page))
 		}
+		// The page is nearly full, and only its last plots give way to their commands.
+		before, after, _ := strings.Cut(page, "Omitted to keep the page small. Draw it with <code>xbench plot -kind ")
+		if len(page) < 1_300_000 || name == "the paper" && after == "" || strings.Contains(after, "<svg") || !strings.Contains(before, "<svg") {
+			t.Errorf("%s: %d bytes, of which %d follow the first omitted plot", name, len(page), len(after))
+		}
 		var open []string
 		for _, s := range r.Sections {
 			if !s.Folded {
@@ -41,37 +46,6 @@ func TestSizeAndOrder(t *testing.T) {
 		}
 		if got := strings.Join(open, " "); got != want {
 			t.Errorf("%s: open sections: %s", name, got)
-		}
-	}
-}
-
-func TestOmittedPlotNamesItsCommand(t *testing.T) {
-	run := func() sample.Work { return sample.Work{Workload: "txn", Threads: 1, Times: three} }
-	page, err := render(of(t, sample.Run(run()), sample.Run(run())), noFoldedPlots, map[*figure]drawing{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	open, folded, _ := strings.Cut(string(page), `class="folded"`)
-	if strings.Contains(open, "Omitted") || strings.Contains(folded, "<svg") || !strings.Contains(folded, "Draw it with <code>xbench plot -kind overview") {
-		t.Error("want the plots of open sections, and commands for those of folded sections")
-	}
-}
-
-func TestOnlyTheLastLevelShortensASection(t *testing.T) {
-	run := sample.Run(sample.Work{Workload: "txn", Threads: 1, Times: map[string]float64{"rwmutex": 40, "epoch": 20}})
-	r := mustNew(t, []File{{Run: run}}, Options{})
-	r.Sections = nil
-	for _, plots := range []int{2, mostPlots + 3} {
-		s := &section{Blocks: []block{&dataTable{}}}
-		for range plots {
-			s.Blocks = append(s.Blocks, new(*r.Overview))
-		}
-		r.Sections = append(r.Sections, s)
-	}
-	for level, want := range map[detail]int{noTooltips: 0, fewPlots: 3} {
-		page, err := render(r, level, map[*figure]drawing{})
-		if got := strings.Count(string(page), "Omitted to keep"); err != nil || got != want {
-			t.Errorf("level %d omits %d plots, want %d (%v)", level, got, want, err)
 		}
 	}
 }

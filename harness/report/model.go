@@ -84,7 +84,6 @@ func New(files []File, o Options) (*Report, error) {
 		s.Folded = true
 	}
 	r.Sections = slices.DeleteFunc(append(shown, folded...), func(s *section) bool { return len(s.Blocks) == 0 })
-	r.Colours = m.colours()
 	return r, nil
 }
 

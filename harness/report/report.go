@@ -20,8 +20,7 @@ type Report struct {
 	Scorecard *dataTable
 	excluded  []string // the variants that failed a correctness check
 	Sections  []*section
-	Variants  []string          // in the order of the legend
-	Colours   map[string]string // the variants' colours, as CSS values
+	Variants  []string // those that were measured
 
 	opening opening
 }
@@ -73,12 +72,12 @@ type dataTable struct {
 type tableColumn struct {
 	Head    richText
 	Number  bool   // the column is numeric and right-aligned
-	Variant string // the column is hidden when the reader hides this variant; may be ""
+	Variant string // the variant whose figures the column has; may be ""
 }
 
 // A tableRow is one row of a [dataTable].
 type tableRow struct {
-	Variant string // the row is hidden when the reader hides this variant; may be ""
+	Variant string // the variant that the row is about; may be ""
 	Group   bool   // the row starts a group
 	Cells   []tableCell
 }

@@ -282,7 +282,7 @@ func TestEscaped(t *testing.T) {
 	r := of(t, run)
 	page, md := written(t, WriteHTML, r), written(t, WriteMarkdown, r)
 	for _, bad := range []string{"<script", "<img", "<b>"} {
-		if strings.Contains(strings.Replace(page, "<script>"+script, "", 1), bad) {
+		if strings.Contains(page, bad) {
 			t.Errorf("the page has a %s", bad)
 		}
 	}

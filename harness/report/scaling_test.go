@@ -25,7 +25,7 @@ func TestPlotsThatFollowTheVerdict(t *testing.T) {
 		edit(r)
 		return r
 	}
-	saved := regexp.MustCompile(`data-file="([^"]*)\.svg"`)
+	drawn := regexp.MustCompile(`data-plot="([^"]*)"`)
 	for run, want := range map[*measured.Run]string{
 		scorecardtest.Review(2):                           "[slide-1-choice slide-2-threads slide-3-time slide-4-padding slide-5-latency]",
 		named(1, func(*measured.Run) {}):                  "[scorecard]",
@@ -38,7 +38,7 @@ func TestPlotsThatFollowTheVerdict(t *testing.T) {
 		r := of(t, run)
 		r.Sections = nil // they are slow to draw
 		var plots []string
-		for _, m := range saved.FindAllStringSubmatch(written(t, WriteHTML, r), -1) {
+		for _, m := range drawn.FindAllStringSubmatch(written(t, WriteHTML, r), -1) {
 			plots = append(plots, m[1])
 		}
 		if md := written(t, WriteMarkdown, r); fmt.Sprint(plots) != want || strings.Count(md, "<summary>") != len(plots) {
@@ -53,7 +53,7 @@ func TestTheReportOfADefaultRunIsShort(t *testing.T) {
 	for _, s := range r.Sections {
 		sections = append(sections, s.ID)
 	}
-	text := regexp.MustCompile(`(?s)<style.*?</style>|<script.*?</script>|<svg.*?</svg>|<[^>]*>`).ReplaceAllString(written(t, WriteHTML, r), " ")
+	text := regexp.MustCompile(`(?s)<style.*?</style>|<svg.*?</svg>|<[^>]*>`).ReplaceAllString(written(t, WriteHTML, r), " ")
 	if n := len(strings.Fields(text)); n > 2200 || fmt.Sprint(sections) != "[store choose correct machine glossary]" {
 		t.Errorf("%d words in the sections %v", n, sections)
 	}

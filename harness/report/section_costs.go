@@ -38,7 +38,7 @@ func targets(r *measured.Run) *dataTable {
 		if l.Reason != "" {
 			verdict.Text += ": " + literal(l.Reason)
 		}
-		t.Rows = append(t.Rows, tableRow{Variant: l.Variant, Cells: append(plain(code(l.Variant), richText(l.Operation), whole(l.Threads), ns, bytes, richText(l.Aim), ratio), verdict)})
+		t.Rows = append(t.Rows, tableRow{Cells: append(plain(code(l.Variant), richText(l.Operation), whole(l.Threads), ns, bytes, richText(l.Aim), ratio), verdict)})
 	}
 	return t
 }

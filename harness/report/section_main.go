@@ -64,7 +64,7 @@ func (m *model) tradeOffs() *section {
 	t := &dataTable{Caption: "Properties of each design that the benchmarks do not show."}
 	t.column("Variant", "Design", "Snapshot cost", "Blocking", "Xid order", "Memory", "Snapshot too old", "Consider it if")
 	for _, v := range m.variants {
-		row := tableRow{Variant: v.Name, Group: true, Cells: plain(code(v.Name))}
+		row := tableRow{Group: true, Cells: plain(code(v.Name))}
 		for _, text := range []string{string(literal(v.Summary)), v.Price.Snapshot, v.Price.Blocks, v.Price.Order, v.Price.Memory, v.Price.Stale, v.Price.If} {
 			row.Cells = append(row.Cells, tableCell{Text: richText(cmp.Or(text, "–"))})
 		}
@@ -88,7 +88,7 @@ func (m *model) correct() *section {
 		t.Notes = append(t.Notes, richText(check.title)+": "+code(check.command+m.with()))
 	}
 	for _, v := range m.subjects() {
-		row := tableRow{Variant: v, Group: true, Cells: plain(code(v))}
+		row := tableRow{Group: true, Cells: plain(code(v))}
 		for _, check := range checks {
 			row.Cells = append(row.Cells, cmp.Or(m.verdicts[v][check.kind], tableCell{"not checked", doubtful}))
 		}

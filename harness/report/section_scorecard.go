@@ -66,7 +66,7 @@ func variantTable(caption richText, of *scorecard.Table) *dataTable {
 		t.figures(string(literal(c.Head)))
 	}
 	for _, l := range of.Lines {
-		row := tableRow{Variant: l.Variant, Group: true, Cells: plain(code(of.Columns[0].Cell(l)))}
+		row := tableRow{Group: true, Cells: plain(code(of.Columns[0].Cell(l)))}
 		for _, c := range of.Columns[1:] {
 			cell := tableCell{Text: literal(c.Cell(l))}
 			if c.Status != nil {

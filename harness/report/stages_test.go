@@ -18,11 +18,11 @@ func TestOpensWithScorecard(t *testing.T) {
 	run := scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: hostile, Alone: 1, Trace: 1, Store: 1})...)
 	run.Designs = evidence.Designs{{Variant: "sharded", Models: "SomeDB"}}
 	html := written(t, WriteHTML, of(t, run))
-	shown := regexp.MustCompile(`<p class="method" hidden>.*`).ReplaceAllString(html, "")
+	shown := regexp.MustCompile(`<p class="method">.*`).ReplaceAllString(html, "") // these are folded
 	if n := strings.Count(shown, "(SomeDB)"); n != 2 || strings.Contains(shown, hostile) || strings.Contains(shown, "was not checked") {
 		t.Errorf("the caveat about the model appears %d times, a name is not escaped, or the check is missing", n)
 	}
-	for _, next := range []string{"Choose epoch", "1.50× the throughput of rwmutex", "1.50±0%", "is a model", "slide-1-choice.svg", "sharded (model)", `<details class="more"`, "4.00±0%", "store.svg", "length-rival.svg", "Live heap over time", "Throughput over time", "Horizon lag over time", "overview.svg", "(short check)"} {
+	for _, next := range []string{"Choose epoch", "1.50× the throughput of rwmutex", `"slide-1-choice"`, "sharded (model)", "1.50±0%", "is a model", `<details class="more"`, "4.00±0%", `data-plot="store"`, `"length-rival"`, "Live heap over time", "Throughput over time", "Horizon lag over time", `"overview"`, "(short check)"} {
 		var found bool
 		if _, shown, found = strings.Cut(shown, next); !found {
 			t.Fatalf("%q is missing or out of order", next)
@@ -69,7 +69,7 @@ func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 		}
 		return run
 	}
-	saved := regexp.MustCompile(`data-file="([^"]*)\.svg"`)
+	drawn := regexp.MustCompile(`data-plot="([^"]*)"`)
 	for run, want := range map[*measured.Run]string{
 		with(false, "work", "0", "20us"): "slide-1-choice slide-2-threads", with(true, "work", "20us"): "scorecard",
 		with(true, "work", "0", "20us"): "sweep-work-baseline", with(true, "ops", "2", "8"): "length-baseline",
@@ -79,13 +79,13 @@ func TestFirstScreenHasThePlotsOfTheVerdict(t *testing.T) {
 		if r.Sections = nil; WriteHTML(page, r) != nil {
 			t.Fatal("no page")
 		}
-		first, rest, _ := strings.Cut(page.String(), `<details class="more"`)
+		first, _, _ := strings.Cut(page.String(), `<details class="more"`)
 		var plots []string
-		for _, m := range saved.FindAllStringSubmatch(first, -1) {
+		for _, m := range drawn.FindAllStringSubmatch(first, -1) {
 			plots = append(plots, m[1])
 		}
-		if strings.Join(plots, " ") != want || !strings.Contains(rest, `id="show-epoch"`) {
-			t.Errorf("the first screen has %q, want %s and the controls below", plots, want)
+		if strings.Join(plots, " ") != want {
+			t.Errorf("the first screen has %q, want %s", plots, want)
 		}
 	}
 }

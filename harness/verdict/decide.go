@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -131,7 +130,7 @@ func read(r *measured.Run, at string) *decider {
 	d.collect()
 	for _, l := range d.Lines {
 		for s, cases := range d.cases {
-			l.means[s] = rank.Overall(cases, l.Variant, math.MaxInt)
+			l.means[s] = rank.Overall(cases, l.Variant)
 		}
 	}
 	return d

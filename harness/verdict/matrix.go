@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"math"
 	"slices"
 
 	"xidlab/harness/internal/rank"
@@ -85,7 +84,7 @@ func (m *Matrix) means(cases []rank.Case) (map[string]rank.Entry, int) {
 		cases = slices.DeleteFunc(cases, skips(variant))
 	}
 	for _, variant := range counted {
-		means[variant] = rank.Overall(cases, variant, math.MaxInt)
+		means[variant] = rank.Overall(cases, variant)
 	}
 	return means, len(cases)
 }

@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"math"
 	"slices"
 
 	"xidlab/harness/internal/rank"
@@ -47,7 +46,7 @@ func (d *decider) compareModes() {
 		if cases == nil {
 			cases = own
 		}
-		if e := rank.Overall(own, row.Variant, math.MaxInt); len(own) == len(cases) && e.Rates != nil {
+		if e := rank.Overall(own, row.Variant); len(own) == len(cases) && e.Rates != nil {
 			d.Modes = append(d.Modes, Mode{row, stats.Summarize(e.Rates), e})
 		}
 	}

@@ -14,7 +14,7 @@ func (d *decider) readStoreStage() {
 	}
 	for _, workers := range m.Ends() {
 		cases := withSamples(m.Cases(workers))
-		mean := func(variant string) rank.Entry { return rank.Overall(cases, variant, math.MaxInt) }
+		mean := func(variant string) rank.Entry { return rank.Overall(cases, variant) }
 		for _, variant := range Only(Names(d.Lines), func(variant string) bool { return variant != m.Baseline }) {
 			product := 1.0
 			for _, b := range cases {

@@ -2,7 +2,6 @@ package verdict
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strconv"
 
@@ -108,7 +107,7 @@ func setRival(r *measured.Run, choice string, points []*Point) {
 			cases = append(cases, p.of)
 		}
 	}
-	mean := func(variant string) rank.Series { return rank.Overall(cases, variant, math.MaxInt).Rates }
+	mean := func(variant string) rank.Series { return rank.Overall(cases, variant).Rates }
 	if mean(choice) == nil {
 		for _, p := range points {
 			if mean(choice) == nil || p.of.Row == cases[0].Row && mean(p.Variant).Over(mean(choice)).Median > 1 {

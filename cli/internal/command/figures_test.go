@@ -28,7 +28,7 @@ func pointsOf(r *measured.Run) plotted {
 		for _, row := range rows {
 			for i, s := range c.Series() {
 				if row[first+i] != "" {
-					points[[3]string{c.Name, strings.Join(row[:first], "|"), s.Name}] = row[first+i]
+					points[[3]string{c.Name, strings.Join(row[:first], "|"), s}] = row[first+i]
 				}
 			}
 		}

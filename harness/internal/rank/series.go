@@ -60,13 +60,12 @@ func Mean(parts []Series) Series {
 }
 
 // Overall is a variant's [Mean] over the cases. All cases of one workload, such as txn-snapshot,
-// together count once. It uses at most the given number of rounds of each case. The mean is
-// unreliable if at least half of the cases are.
-func Overall(cases []Case, variant string, rounds int) Entry {
+// together count once. The mean is unreliable if at least half of the cases are.
+func Overall(cases []Case, variant string) Entry {
 	families, unreliable := map[string][]Series{}, 0
 	for _, c := range cases {
 		e := c.Entries[variant]
-		families[c.Row.Workload] = append(families[c.Row.Workload], e.Rates[:min(rounds, len(e.Rates))])
+		families[c.Row.Workload] = append(families[c.Row.Workload], e.Rates)
 		if e.Unreliable {
 			unreliable++
 		}

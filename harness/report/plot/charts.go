@@ -54,7 +54,7 @@ func (c *Chart) shows(variant string) bool {
 	isIt := func(name string) bool { // a label may go on with a parameter or a remark
 		return name == variant || c.Kind == "sweep" && parameter.Base(strings.FieldsFunc(name, isSeparator)[0]) == parameter.Base(variant)
 	}
-	return slices.ContainsFunc(c.Series(), func(s series) bool { return isIt(s.Name) }) || c.figure.over == variant
+	return slices.ContainsFunc(c.Series(), isIt) || c.figure.over == variant
 }
 
 func isSeparator(r rune) bool { return r == ',' || r == ' ' }
@@ -71,7 +71,7 @@ func (d *drawing) noteSelected(c *Chart) {
 func (d *drawing) labelModels(c *Chart) {
 	var shown []string
 	for _, v := range variantsOf(d.run) {
-		if strings.Contains(c.title, v) || slices.ContainsFunc(c.Series(), func(s series) bool { return s.Name == v }) {
+		if strings.Contains(c.title, v) || slices.Contains(c.Series(), v) {
 			shown = append(shown, v)
 		}
 	}

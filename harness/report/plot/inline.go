@@ -104,7 +104,7 @@ func (c *Chart) inlinePanel(id string, p panel) (string, error) {
 	}
 	return c.inlineSVG(id, title, c.alt([]panel{p}), w, h, func(dc draw.Canvas, in *inline) {
 		if c.categories != nil || c.keyed {
-			dc = c.legend(dc, in.pens)
+			dc = c.legend(dc, plotter{chart: c, in: in}.pens)
 		}
 		if c.categories != nil {
 			dc = draw.Crop(dc, 8, 0, 0, 0) // half of the first tick's label
@@ -115,8 +115,8 @@ func (c *Chart) inlinePanel(id string, p panel) (string, error) {
 
 func (c *Chart) inlineSVG(id, title, desc string, w, h vg.Length, paint func(draw.Canvas, *inline)) (string, error) {
 	in := &inline{id: id, height: h, expressions: map[string]string{}, standIns: map[string]color.RGBA{}}
-	for _, r := range light().roles {
-		in.expressions[hex(r.color)] = "var(--" + r.name + ")"
+	for _, r := range roles {
+		in.expressions[hex(r.light)] = "var(--" + r.name + ")"
 	}
 	canvas := vgsvg.New(w, h)
 	paint(draw.Crop(draw.New(canvas), 2, -2, 2, -4), in)
@@ -141,27 +141,12 @@ type inline struct {
 	marks       []string
 }
 
-// pens returns the colours of the line. They are found by what they stand for, so
-// that each expression has one colour.
-func (in *inline) pens(l line) pens {
-	s, label := seriesOf(l.name, l.look), "--ink"
-	if l.minor {
-		s.Color, label = mixed(s.Color, minorPercent), "--faint"
+// standIn returns the colour that stands for a look at a percentage of its strength.
+func (in *inline) standIn(l look, percent int) color.RGBA {
+	expression := fmt.Sprintf("var(--look-%d)", l.index)
+	if percent < 100 {
+		expression = fmt.Sprintf("color-mix(in srgb,%s %d%%,transparent)", expression, percent)
 	}
-	return pens{
-		series: in.standIn(s.Color),
-		label:  in.standIn("var(--label-" + s.ID + ",var(" + label + "))"),
-		leader: in.standIn("var(--label-" + s.ID + ",var(--pale))"),
-		hollow: in.standIn("var(--hollow-" + s.ID + ",var(--paper))"),
-	}
-}
-
-// mixed returns a CSS colour at a percentage of its strength.
-func mixed(colour string, percent int) string {
-	return fmt.Sprintf("color-mix(in srgb,%s %d%%,transparent)", colour, percent)
-}
-
-func (in *inline) standIn(expression string) color.RGBA {
 	c, ok := in.standIns[expression]
 	if !ok {
 		c = rgb(0x010001 + uint32(len(in.standIns))) // far below the colour of any role
@@ -175,8 +160,8 @@ func (in *inline) mark(at vg.Point, c *Chart, p panel, l line, pt point) {
 	if in == nil {
 		return
 	}
-	in.marks = append(in.marks, fmt.Sprintf(`<circle class="pt pt-%s" cx="%.1f" cy="%.1f" r="9"><title>%s</title></circle>`,
-		identifier(l.name), float64(at.X), float64(in.height-at.Y), html.EscapeString(c.tell(p, l, pt))))
+	in.marks = append(in.marks, fmt.Sprintf(`<circle class="pt" cx="%.1f" cy="%.1f" r="9"><title>%s</title></circle>`,
+		float64(at.X), float64(in.height-at.Y), html.EscapeString(c.tell(p, l, pt))))
 }
 
 var (

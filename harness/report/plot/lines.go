@@ -78,13 +78,15 @@ type plotter struct {
 }
 
 func (pn plotter) pens(l line) pens {
-	if pn.in != nil {
-		return pn.in.pens(l)
+	p, percent := pens{label: ink, leader: pale, hollow: paper}, 100
+	if l.minor {
+		p.label, percent = faint, minorPercent
 	}
-	p := pensOf(l.look)
-	if c := l.look.color; l.minor {
-		tint := func(x uint8) uint8 { return uint8(255 - (255-int(x))*minorPercent/100) }
-		p.series, p.label = color.RGBA{tint(c.R), tint(c.G), tint(c.B), c.A}, faint
+	tint := func(x uint8) uint8 { return uint8(255 - (255-int(x))*percent/100) }
+	if c := l.look.color; pn.in == nil {
+		p.series = color.RGBA{tint(c.R), tint(c.G), tint(c.B), c.A}
+	} else {
+		p.series = pn.in.standIn(l.look, percent)
 	}
 	return p
 }

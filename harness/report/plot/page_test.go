@@ -69,7 +69,7 @@ func count(c *Chart) (points int) {
 var variable = regexp.MustCompile(`var\((--[^,()]+)`)
 
 // TestInline: each fragment is well-formed, named and described, of variables that the
-// style sheet or the page sets, with a tooltip for each point, the same each time.
+// style sheet sets, with a tooltip for each point, the same each time.
 func TestInline(t *testing.T) {
 	css := CSS()
 	ids := map[string]bool{}
@@ -89,9 +89,7 @@ func TestInline(t *testing.T) {
 			t.Errorf("%s has coordinates that are no numbers", c.Name)
 		}
 		for _, v := range variable.FindAllStringSubmatch(got, -1) {
-			name := v[1]
-			own := strings.HasPrefix(name, "--series-") || strings.HasPrefix(name, "--label-") || strings.HasPrefix(name, "--hollow-")
-			if !own && !strings.Contains(css, name+":") {
+			if name := v[1]; !strings.Contains(css, name+":") {
 				t.Errorf("%s uses %s, which nobody sets", c.Name, name)
 			}
 		}
@@ -152,7 +150,6 @@ func TestCompact(t *testing.T) {
 // TestTooltip: name, place, figure, interval and doubt.
 func TestTooltip(t *testing.T) {
 	for _, c := range []struct{ chart, want string }{
-		{"throughput-short-transactions", `<circle class="pt pt-sharded"`},
 		{"throughput-short-transactions", "; unreliable</title>"},
 		{"horizon", "sharded, shop, 1 thread: 20 (20 to 500); median and maximum</title>"},
 		{"why-short-transactions", "rwmutex, ticks: 167; the clock &lt;moved&gt; &amp; went on</title>"},
@@ -176,103 +173,17 @@ func TestTooltip(t *testing.T) {
 	testtext.Contains(t, svg, want)
 }
 
-// TestHide: all that is drawn of a variant is drawn in its variables, so that with
-// these transparent it is gone, and in no other variant's.
-func TestHide(t *testing.T) {
-	for _, kind := range []string{"throughput-short-transactions", "latency", "horizon"} {
-		c := only(richCharts(), kind)[0]
-		svg, err := c.Inline("x")
-		if err != nil {
-			t.Fatal(err)
-		}
-		got := map[string]int{}
-		for _, e := range elements(t, svg) {
-			style := e.attr["style"]
-			for _, part := range []string{"series", "label", "hollow"} {
-				if n := strings.Count(style, "var(--"+part+"-sharded,"); n > 0 {
-					got[e.name+" "+part] += n * max(strings.Count(e.attr["d"], "M"), 1) // paths are merged
-				}
-			}
-			if e.name == "text" && e.text == "sharded" && !strings.Contains(style, "--label-sharded,") {
-				t.Errorf("%s: the label of sharded is not in its colour: %q", c.Name, style)
-			}
-		}
-		want := map[string]int{}
-		for _, p := range c.panels {
-			for _, l := range p.lines {
-				if l.name != "sharded" {
-					continue
-				}
-				want["text label"]++
-				if c.categories != nil {
-					want["path series"] += 2 // in the legend
-				} else {
-					want["path series"]++ // the line
-					want["path label"]++  // its leader
-				}
-				for _, pt := range l.points {
-					want["path series"]++ // the outline of the marker
-					if pt.hollow {
-						want["path hollow"]++
-					} else {
-						want["path series"]++
-					}
-					switch {
-					case pt.hi == pt.lo:
-					case c.categories != nil:
-						want["path series"]++
-					default:
-						want["path series"] += 3
-					}
-				}
-			}
-		}
-		if fmt.Sprint(got) != fmt.Sprint(want) {
-			t.Errorf("%s: %v of sharded, want %v", kind, got, want)
-		}
-	}
-	rules := Hide(".off", "a/b")
-	testtext.Contains(t, rules, "--series-a_2f_b:transparent", "--label-a_2f_b:transparent", "--hollow-a_2f_b:transparent", ".off .pt-a_2f_b{display:none}")
-}
-
-// TestIdentifier: of any names, parts of CSS identifiers, different for different names.
-func TestIdentifier(t *testing.T) {
-	seen := map[string]string{}
-	for _, name := range []string{"epoch-recycle", "a b", "a_b", "a_20_b", "a/b", "a.b", "ä", "", "-", "A"} {
-		id := identifier(name)
-		if !regexp.MustCompile(`^[-_a-zA-Z0-9]*$`).MatchString(id) {
-			t.Errorf("%q becomes %q", name, id)
-		}
-		if was, ok := seen[id]; ok {
-			t.Errorf("%q and %q become %q", was, name, id)
-		}
-		seen[id] = name
-	}
-	if identifier("epoch-recycle") != "epoch-recycle" {
-		t.Error("a harmless name is changed")
-	}
-}
-
 // themes returns the values of the variables, as CSS has them.
 func themes(t *testing.T) map[string]map[string]color.RGBA {
 	t.Helper()
-	out := map[string]map[string]color.RGBA{}
-	for block, rule := range map[string]string{
-		"light":  `(?m)^:root\{color-scheme:light;([^}]*)\}`,
-		"dark":   `prefers-color-scheme:dark\)\{:root:not\(:has\(#theme-light:checked\)\)\{color-scheme:dark;([^}]*)\}`,
-		"button": `:root:has\(#theme-dark:checked\)\{color-scheme:dark;([^}]*)\}`,
-	} {
-		m := regexp.MustCompile(rule).FindStringSubmatch(CSS())
-		if m == nil {
-			t.Fatalf("no %s colours", block)
-		}
-		out[block] = map[string]color.RGBA{}
-		for _, d := range regexp.MustCompile(`--([a-z0-9-]+):#([0-9A-F]{6});`).FindAllStringSubmatch(m[1], -1) {
-			hex, err := strconv.ParseUint(d[2], 16, 32)
+	out := map[string]map[string]color.RGBA{"light": {}, "dark": {}}
+	for _, d := range regexp.MustCompile(`--([a-z0-9-]+):light-dark\(#(\w{6}),#(\w{6})\);`).FindAllStringSubmatch(CSS(), -1) {
+		for i, theme := range []string{"light", "dark"} {
+			hex, err := strconv.ParseUint(d[2+i], 16, 32)
 			if err != nil {
 				t.Fatal(err)
 			}
-			out[block][d[1]] = rgb(uint32(hex))
+			out[theme][d[1]] = rgb(uint32(hex))
 		}
 	}
 	return out
@@ -318,9 +229,6 @@ func TestContrast(t *testing.T) {
 				t.Errorf("%s, %s: a contrast of %.2f, want %v", name, role, got, least)
 			}
 		}
-	}
-	if fmt.Sprint(all["dark"]) != fmt.Sprint(all["button"]) {
-		t.Error("dark by the button is another dark")
 	}
 	for i, l := range looks {
 		if got := all["light"][fmt.Sprintf("look-%d", i)]; got != l.color || l.index != i {
@@ -426,7 +334,7 @@ func TestTable(t *testing.T) {
 				t.Errorf("%s: %q under %q", c.Name, row, head)
 			}
 			for i, cell := range row {
-				if cell != "" && slices.ContainsFunc(c.Series(), func(s series) bool { return s.Name == head[i] }) {
+				if cell != "" && slices.Contains(c.Series(), head[i]) {
 					cells++
 				}
 			}
@@ -509,13 +417,5 @@ func TestForPage(t *testing.T) {
 	}
 	if c := ForPage(sampleRun(1, 64), nil)[0]; !c.figure.log {
 		t.Errorf("%s up to 64 threads has a linear scale", c.Name)
-	}
-}
-
-func TestReleasedVariantsHaveColours(t *testing.T) {
-	for _, name := range []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered", "epoch-tsc", "procarray", "readview", "commitcache"} {
-		if !strings.Contains(CSS(), "--series-"+name+":") {
-			t.Errorf("%s has no colour of its own", name)
-		}
 	}
 }

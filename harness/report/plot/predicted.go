@@ -153,7 +153,7 @@ func (pn plotter) predictions(c draw.Canvas, toX, toY func(float64) vg.Length) {
 func (pn plotter) shade(l line) color.Color {
 	percent := min(12, 1+36/len(pn.lines))
 	if pn.in != nil {
-		return pn.in.standIn(mixed(seriesOf(l.name, l.look).Color, percent))
+		return pn.in.standIn(l.look, percent)
 	}
 	return color.NRGBA{l.look.color.R, l.look.color.G, l.look.color.B, uint8(255 * percent / 100)}
 }

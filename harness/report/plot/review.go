@@ -81,7 +81,7 @@ func (d *drawing) choiceSlide(v *verdict.Verdict) *Chart {
 		c.beside.head = "Speed-up on " + s.Cases[0].Workload + " with " + scorecard.Threads(s, "worker")
 		c.caption[0] = "The axis of the added time is not to scale. " + c.caption[0]
 		for i, l := range c.panels[0].lines { // both parts use the same colours
-			c.panels[0].lines[i].grey = l.grey && !slices.ContainsFunc(c.beside.Series(), func(s series) bool { return s.Name == l.name })
+			c.panels[0].lines[i].grey = l.grey && !slices.Contains(c.beside.Series(), l.name)
 		}
 		noteAbsent(c, c.beside, v, " in the curve")
 	}

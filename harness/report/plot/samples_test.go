@@ -67,7 +67,7 @@ func TestTheMainDesignsStandOut(t *testing.T) {
 	svg, _ := c.Encode("svg")
 	page, _ := c.Inline("a")
 	if strong := hex(lookOf(ownLook("procarray")).color); len(curves(c, 1.6)) != 5 ||
-		strings.Contains(string(svg), strong) || strings.Count(page, "color-mix(in srgb,var(--series-procarray") == 0 {
+		strings.Contains(string(svg), strong) || strings.Count(page, fmt.Sprintf("color-mix(in srgb,var(--look-%d)", ownLook("procarray"))) == 0 {
 		t.Errorf("procarray does not recede; %d lines are thick", len(curves(c, 1.6)))
 	}
 	selected := order(verdict.Showing(r, []string{"epoch", "procarray"}))
@@ -91,10 +91,7 @@ func TestALagWithGapsIsLeftOut(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var lines []string
-		for _, s := range charts[0].Series() {
-			lines = append(lines, s.Name)
-		}
+		lines := charts[0].Series()
 		if note := charts[0].caption[0]; strings.Join(lines, " ") != c.lines || !strings.Contains(note, c.note) {
 			t.Errorf("%+v: %v; %s", c, lines, note)
 		}

@@ -49,7 +49,7 @@ func TestMainPlotPrintsTheVerdict(t *testing.T) {
 
 func TestEveryPlotOfAnExcludedVariantSaysSo(t *testing.T) {
 	for _, c := range Charts(verdict.Excluding(scorecardtest.Run(scorecardtest.Three()...), []string{"epoch"})) {
-		shown := slices.ContainsFunc(c.Series(), func(s series) bool { return s.Name == "epoch" })
+		shown := slices.Contains(c.Series(), "epoch")
 		if shown && !slices.Contains(c.caveats, "Not recommended for a violation of the contract: epoch.") {
 			t.Errorf("%s has the caveats %q", c.Name, c.caveats)
 		}

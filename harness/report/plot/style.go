@@ -174,5 +174,3 @@ type pens struct {
 	leader color.Color // from the end of the line to its label
 	hollow color.Color // inside of markers in doubt
 }
-
-func pensOf(l look) pens { return pens{l.color, ink, pale, paper} }

@@ -2,7 +2,6 @@ package browser
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -22,7 +21,6 @@ import (
 	"xidlab/harness/report"
 	"xidlab/harness/verdict/costs"
 	"xidlab/internal/test/sample"
-	"xidlab/internal/test/testtext"
 	"xidlab/variants"
 )
 
@@ -218,7 +216,7 @@ func TestQuiet(t *testing.T) {
 // TestStructure: what is to be there is, for those who see it and those who do not.
 func TestStructure(t *testing.T) {
 	x := open(t, 1280, 900)
-	x.none("sections", `() => ["answer","choose","machine","costs","throughput","active","latency","refused","horizon","memory","gc","why","correct","evidence","runs","response","glossary"]
+	x.none("sections", `() => ["answer","choose","machine","costs","throughput","active","latency","refused","horizon","memory","gc","why","correct","evidence","response","glossary"]
 		.filter(id => { const e = document.getElementById(id); e?.querySelector(":scope > details")?.setAttribute("open", ""); return !e || e.tagName != "SECTION" || e.getBoundingClientRect().height < 60 })`)
 	x.none("headings", `() => { const out = []; let last = 0;
 		for (const h of document.querySelectorAll("h1,h2,h3,h4,h5,h6")) { const n = +h.tagName[1]; if (n > last + 1) out.push(h.textContent + " skips a level"); last = n; if (!h.textContent.trim()) out.push("an empty heading") }
@@ -232,8 +230,7 @@ func TestStructure(t *testing.T) {
 		for (const h of t.querySelectorAll("th")) if (!["col","row"].includes(h.getAttribute("scope"))) out.push("no scope: " + h.textContent);
 		for (const r of t.tBodies[0].rows) { if (r.cells.length != n) out.push("a row of " + r.cells.length + " under " + n + " heads: " + t.caption.textContent); if (r.cells[0].tagName != "TH" || !r.cells[0].textContent.trim()) out.push("a row without a name: " + t.caption.textContent) }
 		const box = t.parentElement; if (box.tabIndex != 0 || !box.getAttribute("aria-label")) out.push("cannot be scrolled by keyboard: " + t.caption.textContent) } return out }`)
-	x.none("inputs", `() => [...document.querySelectorAll("input")].filter(i => !i.labels.length || !i.closest("fieldset").querySelector("legend").textContent.trim()).map(i => i.id)`)
-	x.none("scripts", `() => [...document.querySelectorAll("script[src],script ~ script,[onclick],[onload],iframe,link[rel=stylesheet],img")].map(e => e.outerHTML.slice(0, 80))`)
+	x.none("scripts", `() => [...document.querySelectorAll("script,input,button,[onclick],[onload],iframe,link[rel=stylesheet],img")].map(e => e.outerHTML.slice(0, 80))`)
 	x.none("figures", `() => [...document.querySelectorAll("figure")].filter(f => !f.querySelector("details table tbody tr") || !f.querySelector(".how code")).map(f => f.textContent.slice(0, 60))`)
 	if n := eval[int](x, `document.querySelectorAll("figure").length`); n != 20 {
 		t.Errorf("%d figures", n)
@@ -264,63 +261,6 @@ func TestWidths(t *testing.T) {
 	}
 }
 
-// TestHide: a design that is unticked is gone, everywhere, and the others stay.
-func TestHide(t *testing.T) {
-	x := open(t, 1280, 900)
-	const drawn = `(name => { const probe = v => { const e = document.createElement("i"); e.style.color = v; document.querySelector("main").append(e); const c = getComputedStyle(e).color; e.remove(); return c };
-		return ["--series-", "--label-"].map(v => probe("var(" + v + name + ")")).join(" ") + " " +
-		[...document.querySelectorAll("[data-variant=" + name + "]")].filter(e => e.closest("main") && !e.closest("details:not(#more)") && e.getClientRects().length).length })`
-	before := map[string]string{}
-	for _, v := range []string{"epoch", "epoch-recycle", "rwmutex"} {
-		before[v] = eval[string](x, drawn+`("`+v+`")`)
-		if strings.Contains(before[v], "rgba(0, 0, 0, 0)") || strings.HasSuffix(before[v], " 0") {
-			t.Fatalf("%s is not there to begin with: %s", v, before[v])
-		}
-	}
-	// The colours are what the pictures are drawn with.
-	if n := eval[int](x, `[...document.querySelectorAll("svg *")].filter(e => (e.getAttribute("style")||"").includes("--series-epoch,") || (e.getAttribute("style")||"").includes("--series-epoch)")).length`); n == 0 {
-		t.Error("no picture is drawn in --series-epoch")
-	}
-	x.click("#show-epoch")
-	if got := eval[string](x, drawn+`("epoch")`); got != "rgba(0, 0, 0, 0) rgba(0, 0, 0, 0) 0" {
-		t.Errorf("epoch, hidden: %s", got)
-	}
-	for _, v := range []string{"epoch-recycle", "rwmutex"} {
-		if got := eval[string](x, drawn+`("`+v+`")`); got != before[v] {
-			t.Errorf("%s: %s, was %s", v, got, before[v])
-		}
-	}
-	const ragged = `[...document.querySelectorAll("table[style] tbody tr")].filter(row => {
-		const shown = r => [...r.cells].map(c => getComputedStyle(c).display != "none").join();
-		return shown(row) != shown(row.closest("table").tHead.rows[0]) }).length`
-	if rows, n := eval[int](x, `document.querySelectorAll("table[style] tbody tr").length`), eval[int](x, ragged); rows == 0 || n > 0 {
-		t.Errorf("%d of %d rows show other columns than their table's head", n, rows)
-	}
-	x.shot("hidden")
-	x.click("#show-epoch")
-	if got := eval[string](x, drawn+`("epoch")`); got != before["epoch"] {
-		t.Errorf("epoch, shown again: %s, was %s", got, before["epoch"])
-	}
-}
-
-// TestScale: a figure shows one scale at a time, the chosen one.
-func TestScale(t *testing.T) {
-	x := open(t, 1280, 900)
-	const state = `(f => [".own", ".twin"].map(s => getComputedStyle(f.querySelector(s)).display).join(" "))`
-	figure := eval[string](x, `document.querySelector("figure:has(.scale)").id`)
-	if got := eval[string](x, state+`(document.getElementById("`+figure+`"))`); got != "block none" {
-		t.Errorf("at first: %s", got)
-	}
-	x.click("#" + figure + " [value=twin]")
-	if got := eval[string](x, state+`(document.getElementById("`+figure+`"))`); got != "none block" {
-		t.Errorf("switched: %s", got)
-	}
-	if got := eval[int](x, `[...document.querySelectorAll("figure:has(.scale)")].filter(f => `+state+`(f) != "block none").length`); got != 1 {
-		t.Errorf("%d figures were switched by one button", got)
-	}
-	x.none("names of scales", `() => [...document.querySelectorAll("figure .scale")].filter(s => [...s.querySelectorAll("label")].map(l => l.textContent.trim()).sort().join() != "linear,logarithmic").map(s => s.textContent)`)
-}
-
 // contrast finds text that is not told from what is behind it: a ratio of 4.5 by the
 // WCAG, of 3 if it is large.
 const contrast = `() => { const out = {}, parse = s => { const m = s.match(/[\d.]+/g).map(Number); return m.length < 4 ? [...m, 1] : m };
@@ -341,49 +281,17 @@ const contrast = `() => { const out = {}, parse = s => { const m = s.match(/[\d.
 // paper is how light the page is, from 0 to 255.
 const paper = `(() => { const e = document.createElement("i"); e.style.color = "var(--paper)"; document.body.append(e); const c = getComputedStyle(e).color.match(/\d+/g).map(Number); e.remove(); return Math.round((c[0] + c[1] + c[2]) / 3) })()`
 
-// TestColours: light and dark, as the reader prefers, or as the buttons say.
+// TestColours: light and dark, as the reader prefers.
 func TestColours(t *testing.T) {
 	x := open(t, 1280, 900)
-	for _, c := range []struct {
-		prefers, button string
-		dark            bool
-	}{
-		{"light", "", false}, {"dark", "", true}, {"light", "#theme-dark", true}, {"dark", "#theme-light", false}, {"dark", "#theme-dark", true}, {"light", "#theme-light", false},
-	} {
-		x.do(media("", c.prefers))
-		x.click(cmp.Or(c.button, "#theme-auto"))
-		name := fmt.Sprintf("prefers %s, button %q", c.prefers, c.button)
-		if p := eval[int](x, paper); (p < 80) != c.dark {
-			t.Errorf("%s: the paper is %d of 255", name, p)
+	for _, prefers := range []string{"light", "dark"} {
+		x.do(media("", prefers))
+		if p := eval[int](x, paper); (p < 80) != (prefers == "dark") {
+			t.Errorf("%s: the paper is %d of 255", prefers, p)
 		}
-		if got := eval[string](x, `getComputedStyle(document.documentElement).colorScheme`); strings.Contains(got, "light dark") || strings.Contains(got, "dark") != c.dark {
-			t.Errorf("%s: the colour scheme is %q", name, got)
-		}
-		if c.button == "" || (c.prefers == "dark") != c.dark { // the others are like these
-			x.none(name, contrast)
-		}
-		if c.button == "" {
-			x.shot("prefers-" + c.prefers)
-		}
+		x.none(prefers, contrast)
+		x.shot("prefers-" + prefers)
 	}
-}
-
-// TestWithoutScripts: where scripts are disabled, all is there.
-func TestWithoutScripts(t *testing.T) {
-	x := open(t, 1280, 900, func(ctx context.Context, t *chromedp.Target) (v chromedp.Void, err error) {
-		_, err = cdp.Call(ctx, t, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
-		return v, err
-	})
-	text, err := chromedp.Run(x.ctx, chromedp.Text(chromedp.CSS("main"), chromedp.NodeVisible))
-	if err != nil {
-		t.Fatal(err)
-	}
-	testtext.Contains(t, text, "Choose epoch", "Speed-up over rwmutex", "Trade-offs", "Glossary")
-	if strings.Contains(text, "Save SVG") {
-		t.Error("a button that needs the script is shown")
-	}
-	x.click("#show-epoch")
-	x.shot("without-scripts")
 }
 
 // TestKeyboard: the first key leads into the answer, and the focus is seen.
@@ -399,12 +307,15 @@ func TestKeyboard(t *testing.T) {
 		x.do(chromedp.KeyEvent("\t"))
 		where := eval[string](x, `(e => { const s = getComputedStyle(e), r = e.getBoundingClientRect(); return e.tagName + " " + (parseFloat(s.outlineWidth) >= 1 && s.outlineStyle != "none" || s.boxShadow != "none") + " " + (r.bottom > 0 && r.top < innerHeight) })(document.activeElement)`)
 		tag, rest, _ := strings.Cut(where, " ")
+		if tag == "BODY" { // past the last stop
+			break
+		}
 		seen[tag] = true
 		if rest != "true true" {
 			t.Errorf("the focus is not seen: %s (outlined, within the window)", where)
 		}
 	}
-	for _, tag := range []string{"INPUT", "A", "DIV", "SUMMARY", "BUTTON"} {
+	for _, tag := range []string{"A", "DIV", "SUMMARY"} {
 		if !seen[tag] {
 			t.Errorf("no stop at a %s among %v", tag, seen)
 		}
@@ -424,7 +335,7 @@ func TestPrint(t *testing.T) {
 	x.none("pictures", fmt.Sprintf(`() => [...document.querySelectorAll("svg")].filter(s => s.getClientRects().length).map(s => [s, s.getBoundingClientRect()]).filter(([s, r]) => r.left < 0 || r.right > %d || r.height > %d || r.width < 200).map(([s, r]) => s.querySelector("title").textContent + " " + [r.left, r.right, r.height])`, sheetWidth, sheetHeight))
 	x.none("pieces", `() => [...document.querySelectorAll("svg,tr")].filter(e => getComputedStyle(e).breakInside != "avoid").map(e => e.tagName + " " + e.textContent.slice(0, 40))`)
 	x.none("closed lists say where they are", `() => [...document.querySelectorAll("main details:not(#more)")].filter(d => !d.parentElement.closest("figure,details:not(#more)")).filter(d => !d.matches(".fold") || d.lastElementChild.getClientRects().length || !d.firstElementChild.getClientRects().length || !getComputedStyle(d.firstElementChild, "::after").content.includes("on the page")).map(d => d.textContent.slice(0, 40))`)
-	x.none("buttons", `() => [...document.querySelectorAll("input,button,nav")].filter(e => e.getClientRects().length).map(e => e.id || e.tagName)`)
+	x.none("navigation", `() => [...document.querySelectorAll("nav")].filter(e => e.getClientRects().length).map(e => e.id || e.tagName)`)
 	x.none("contrast", contrast)
 	if p := eval[int](x, paper); p != 255 {
 		t.Errorf("the paper is %d of 255", p)
