@@ -261,11 +261,16 @@ func (d *drawing) fill(c *Chart, rows []*measured.Row, condition func(*measured.
 	d.caption(c, medianOf(least, most, "samples"))
 }
 
-// recedes reports whether a variant is neither one of the three main designs, nor one that the user has asked for.
+// recedes reports whether a variant is neither one of the three main designs, nor one that the user has asked for,
+// nor the one that the verdict is about.
 func (d *drawing) recedes(variant string) bool {
 	facts := d.run.Facts
 	askedFor := facts.OwnVariants || facts.Shown != nil || variant == facts.Baseline || d.run.Designs.Of(variant).Source != ""
-	return !askedFor && !slices.Contains(familiar[:mainDesigns], variant)
+	if askedFor || facts.Omitted > 0 || slices.Contains(verdict.MainDesigns, variant) {
+		return false
+	}
+	v := d.verdict()
+	return v == nil || v.Gain == nil || v.Gain.Of != variant
 }
 
 // medianOf explains points that have between least and most samples.

@@ -70,6 +70,10 @@ func TestTheMainDesignsStandOut(t *testing.T) {
 		strings.Contains(string(svg), strong) || strings.Count(page, fmt.Sprintf("color-mix(in srgb,var(--look-%d)", ownLook("procarray"))) == 0 {
 		t.Errorf("procarray does not recede; %d lines are thick", len(curves(c, 1.6)))
 	}
+	if r.Facts.Omitted = 1; strings.Contains(order(r)+" ", "- ") {
+		t.Errorf("variants of a default run recede:%s", order(r))
+	}
+	r.Facts.Omitted = 0
 	selected := order(verdict.Showing(r, []string{"epoch", "procarray"}))
 	if r.Facts.OwnVariants = true; strings.Contains(order(r)+selected+" ", "- ") {
 		t.Errorf("selected variants recede:%s and%s", order(r), selected)

@@ -63,8 +63,6 @@ var familiar = []string{
 	"epoch-tsc", "osic", "hekaton", "pipeline",
 }
 
-const mainDesigns = 3 // the first of familiar
-
 // ownLook returns the index of a variant's look. A hash of an unfamiliar name selects one of the spare looks.
 func ownLook(variant string) int {
 	if i := slices.Index(familiar, variant); i >= 0 {
