@@ -68,7 +68,8 @@ func (p pdfPage) do(action recorder.Action) {
 		}
 		p.SetDashPattern(dashes, a.Offsets.Points())
 	case *recorder.SetColor:
-		c := color.RGBAModel.Convert(a.Color).(color.RGBA)
+		c := color.NRGBAModel.Convert(a.Color).(color.NRGBA)
+		p.SetAlpha(float64(c.A)/255, "Normal")
 		for _, set := range []func(r, g, b int){p.SetDrawColor, p.SetFillColor, p.SetTextColor} {
 			set(int(c.R), int(c.G), int(c.B))
 		}

@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"bytes"
 	"fmt"
 	"slices"
 	"strings"
@@ -82,6 +83,9 @@ func TestTheSlideOfAPredictionHasFewLines(t *testing.T) {
 		!strings.HasPrefix(slide.title, "PREDICTED") || !strings.Contains(slide.title, "epoch scale to 8 cores") ||
 		!strings.Contains(caption, "No figure for mine from 16") || !strings.Contains(caption, "contract: broken") {
 		t.Errorf("the title is %q, and the caption %q", slide.title, caption)
+	}
+	if pdf, err := PDF(slide); err != nil || !bytes.Contains(pdf, []byte("/ca 0.0")) {
+		t.Errorf("the bands are opaque in a PDF (%v)", err)
 	}
 	if len(page.Series()) != len(p.Curves) {
 		t.Errorf("the page has only %v", page.Series())
