@@ -6,7 +6,8 @@
 // The recommendation is that of the main run, without the variants that failed a check.
 //
 // The main run is preferably complete, then of the newest code, then a comparison of variants without more threads
-// than CPUs, then one with the store stage, and then the largest. Runs with -costs or -rate do not replace other runs, and neither does a subset.
+// than CPUs, then one with the store stage, and then the largest. Runs with -costs or -rate do not replace other runs,
+// and neither does a subset.
 // A violation counts until a newer check of the same kind passes that variant on the same program or workload.
 // The short check of xbench run resolves only a violation that it found itself, and only if the code has changed.
 package report

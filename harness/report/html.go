@@ -2,7 +2,6 @@ package report
 
 import (
 	"bytes"
-	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -63,7 +62,7 @@ func WriteHTML(w io.Writer, r *Report) error {
 
 func render(r *Report, draw func(*figure) (drawing, error)) ([]byte, error) {
 	t, err := template.New("page").Funcs(template.FuncMap{
-		"blocks": blocks, "svg": draw, "kind": kindOf, "cells": htmlCells, "wide": wide, "ofVariants": ofVariants,
+		"blocks": blocks, "svg": draw, "kind": kindOf, "cells": htmlCells, "wide": wide,
 	}).Parse(page)
 	if err != nil {
 		return nil, err
@@ -103,8 +102,6 @@ func kindOf(b any) string {
 		return "paragraph"
 	case note:
 		return "note"
-	case list:
-		return "list"
 	case heading:
 		return "heading"
 	case terms:
@@ -119,52 +116,25 @@ func kindOf(b any) string {
 
 // htmlCells returns the head and the body of t.
 func htmlCells(t *dataTable) template.HTML {
-	attributes := func(class string) string {
-		return when(class != "", ` class="`+template.HTMLEscapeString(class)+`"`)
+	class := func(names ...string) string {
+		all := strings.Join(strings.Fields(strings.Join(names, " ")), " ")
+		return when(all != "", ` class="`+all+`"`)
 	}
 	return template.HTML(t.grid(func(c tableCell, _ bool) string { return string(c.Text.HTML()) }).HTML(func(n, k int) string {
 		if n == 0 {
-			return attributes(when(t.Columns[k].Number, "n"))
+			return class(when(t.Columns[k].Number, "n"))
 		}
 		switch row := t.Rows[n-1]; {
 		case k < 0:
-			return attributes(when(row.Group, "group"))
+			return class(when(row.Group, "group"))
 		case k >= len(row.Cells):
 			return ""
 		case k == 0:
-			return attributes(when(t.repeats(n-1, k), "again"))
+			return class(when(t.repeats(n-1, k), "again"))
 		default:
-			return attributes(class(t, t.Columns[k], row.Cells[k], t.repeats(n-1, k)))
+			return class(when(t.Columns[k].Number, "n"), when(t.repeats(n-1, k), "again"), string(row.Cells[k].Mark))
 		}
 	}))
-}
-
-// class is the class of a cell.
-// In a table with columns of variants, most cells are plain numbers. To save space, a cell without a class is one there.
-func class(t *dataTable, c tableColumn, cell tableCell, again bool) string {
-	var names []string
-	if c.Number {
-		names = append(names, "n")
-	}
-	if again {
-		names = append(names, "again")
-	}
-	if cell.Mark != unmarked {
-		names = append(names, string(cell.Mark))
-	}
-	switch all := strings.Join(names, " "); {
-	case !ofVariants(t):
-		return all
-	case all == "n":
-		return ""
-	default:
-		return cmp.Or(all, "t")
-	}
-}
-
-// ofVariants reports whether a table has a column for each variant.
-func ofVariants(t *dataTable) bool {
-	return slices.ContainsFunc(t.Columns, func(c tableColumn) bool { return c.Variant != "" })
 }
 
 // wide reports whether a table is printed on a page that lies on its side.

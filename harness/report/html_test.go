@@ -29,9 +29,9 @@ func TestSizeAndOrder(t *testing.T) {
 		if len(page) > 1_500_000 {
 			t.Errorf("%s: %d bytes", name, len(page))
 		}
-		// The page is nearly full, and only its last plots give way to their commands.
-		before, after, _ := strings.Cut(page, "Omitted to keep the page small. Draw it with <code>xbench plot -kind ")
-		if len(page) < 1_300_000 || name == "the paper" && after == "" || strings.Contains(after, "<svg") || !strings.Contains(before, "<svg") {
+		// Only the last plots give way to their commands, and only on a page that is then nearly full.
+		_, after, omits := strings.Cut(page, "Omitted to keep the page small. Draw it with <code>xbench plot -kind ")
+		if omits != (name == "the paper") || omits && len(page) < 1_400_000 || strings.Contains(after, "<svg") {
 			t.Errorf("%s: %d bytes, of which %d follow the first omitted plot", name, len(page), len(after))
 		}
 		var open []string

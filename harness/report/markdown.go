@@ -120,10 +120,6 @@ func writeBlock(b *strings.Builder, x block) error {
 		b.WriteString("> " + escaped(x.Text) + "\n")
 	case heading:
 		b.WriteString("### " + x.Title + "\n")
-	case list:
-		for _, t := range x.Items {
-			b.WriteString("- " + escaped(t) + "\n")
-		}
 	case terms:
 		for _, t := range x {
 			fmt.Fprintf(b, "- **%s**: %s\n", escaped(t.Name), escaped(t.Means))
@@ -167,6 +163,9 @@ func writeFigure(b *strings.Builder, f *figure) {
 		b.WriteString("\n")
 		writeTable(b, t)
 	}
+	for _, caveat := range f.Chart.Caveats() {
+		b.WriteString("\n" + escaped(literal(caveat)) + "\n")
+	}
 	writeCommand(b, f.Command)
 	b.WriteString("\n</details>\n")
 }
@@ -198,7 +197,7 @@ func markdownCell(c tableCell, again bool) string {
 	if again {
 		return ""
 	}
-	if text != "" && (c.Mark == best || c.Mark == bad) && !strings.Contains(text, "**") {
+	if text != "" && c.Mark == bad && !strings.Contains(text, "**") {
 		return "**" + text + "**"
 	}
 	return text

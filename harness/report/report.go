@@ -36,7 +36,7 @@ type section struct {
 	Folded bool // initially collapsed
 }
 
-// A block is a [paragraph], [note], [list], [*dataTable], [*figure] or [heading].
+// A block is a [paragraph], [note], [*dataTable], [*figure] or [heading].
 type block interface{ block() }
 
 // A paragraph is a block of running text.
@@ -44,9 +44,6 @@ type paragraph struct{ Text richText }
 
 // A note is a caveat, or the explanation of why a section has no data.
 type note struct{ Text richText }
-
-// A list is an unordered list.
-type list struct{ Items []richText }
 
 // A heading divides a section.
 type heading struct{ ID, Title string }
@@ -94,7 +91,6 @@ type mark string
 // The marks of cells.
 const (
 	unmarked mark = ""
-	best     mark = "best"     // the best value, by a statistically significant margin
 	good     mark = "good"     // a passed check or a met target
 	bad      mark = "bad"      // a failed check or a missed target
 	doubtful mark = "doubtful" // affected by external load, or undecided
@@ -110,7 +106,6 @@ type figure struct {
 
 func (paragraph) block()  {}
 func (note) block()       {}
-func (list) block()       {}
 func (heading) block()    {}
 func (*dataTable) block() {}
 func (*figure) block()    {}
