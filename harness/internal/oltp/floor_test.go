@@ -2,6 +2,7 @@ package oltp
 
 import (
 	"runtime"
+	"sync"
 	"testing"
 
 	"xidlab/core"
@@ -28,5 +29,48 @@ func TestStoreHasItsUsualWorkOnTheFloor(t *testing.T) {
 				t.Errorf("%s: %v, %v; want about the conflicts and the vacuumed versions of %v", l.Name(), got, err, want)
 			}
 		}
+	}
+}
+
+// Each worker takes a block of xids while the others are inside a transaction, so the horizon passes the first ones.
+func TestTheFloorSurvivesStalledWorkers(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	for _, l := range All(MinRows + 1) {
+		r, err := l.Start(floor.New(), 2048, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var wg sync.WaitGroup
+		for i := range 2048 {
+			wg.Go(func() { r.Worker(i).Step(nil) })
+		}
+		wg.Wait()
+		r.(*run).vacuuming.Lock()
+		r.(*run).store.Vacuum()
+		r.(*run).vacuuming.Unlock()
+		commits := r.Worker(0).Step(nil)
+		if _, err := r.Finish(); err != nil || commits < stepTransactions/2 {
+			t.Errorf("%s: %v, and then %d commits", l.Name(), err, commits)
+		}
+	}
+}
+
+// The floor is cheap only if sessions seldom share a counter. They must also waste few xids, which move the horizon.
+func TestTheFloorHandsOutXidsInBlocks(t *testing.T) {
+	m, rounds := floor.New(), 100
+	sessions, last, jumps := make([]core.Session, 256), make([]core.Xid, 256), 0
+	for i := range rounds * len(sessions) {
+		k := i % len(sessions)
+		if sessions[k] == nil {
+			sessions[k] = core.Open(m)
+		}
+		x, _ := sessions[k].Begin()
+		if x != last[k]+1 {
+			jumps++
+		}
+		last[k] = x
+	}
+	if jumps > 2*len(sessions) {
+		t.Errorf("%d blocks for %d transactions in each of %d sessions", jumps, rounds, len(sessions))
 	}
 }

@@ -5,6 +5,7 @@
 // a clock and registered snapshots, and the store takes the same paths as with epoch. It lacks all that makes these
 // safe. A commit reads the clock and then logs that time, so a snapshot in between sees it late. Nothing records an
 // abort, the log is a ring that overwrites old xids, and the horizon is a guess. Updates are therefore lost now and then.
+// On many CPUs, that guess passes a transaction that stalls for a millisecond. Its failure counts as a conflict.
 package floor
 
 import (
