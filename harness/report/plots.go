@@ -164,7 +164,7 @@ func (f *plotting) drawOne(files []string, runs []*measured.Run) error {
 		return exit.UsageError(fmt.Errorf("-o %s is a single file, but there are %d plots: name a folder, or select one with -kind: %s", f.Out, len(names), list))
 	}
 	c, legible := all[0][0], true
-	if f.extension() == ".pdf" || strings.HasPrefix(f.Kinds[0], "sweep") || f.selects() {
+	if f.extension() == ".pdf" || strings.HasPrefix(f.Kinds[0], "sweep") || f.selects() || c.Kind == plot.Review {
 		c, legible = f.inHeadlineMode(runs[0], c).Slide()
 	} else {
 		f.note("for a " + slideShape + " slide, add -mode " + headlineMode)

@@ -31,6 +31,9 @@ func onlyVariants(r *measured.Run, list []string) (*measured.Run, error) {
 }
 
 func selectedNames(list []string, all []string) (shown []string, err error) {
+	if slices.Contains(list, "all") && !slices.Contains(all, "all") {
+		return all, nil
+	}
 	names, err := parameter.Expand(list, all)
 	if err != nil {
 		return nil, fmt.Errorf("variant %w", err)

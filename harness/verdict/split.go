@@ -12,8 +12,8 @@ import (
 // second, so it includes failed attempts and the vacuum.
 //
 // For example, two CPUs commit 500,000 times a second, so a commit takes 4 µs. They are idle for a quarter of the time,
-// so 1 µs is Waiting. On a manager that costs almost nothing, a commit needs 1.2 µs of CPU time, which is Store. The
-// other 1.8 µs are Manager.
+// so 1 µs is Waiting. On a manager that costs almost nothing, a commit takes 1.2 µs, which is Store. The other
+// 1.8 µs are Manager. Any waiting on that manager belongs to Store, because no design can save it.
 type Split struct {
 	Store   float64 // the same for all variants
 	Manager float64 // with the work that the design causes in the store and in the Go runtime, and with any spinning
@@ -54,12 +54,14 @@ func (d *decider) split() {
 	if d.Headroom = newFigure(d.Run, measured.Reference, d.Leader.Variant, floor, leader, d.cases[Store]...); d.Headroom == nil {
 		return
 	}
-	store := d.transactionTime(d.Scope, d.Leader.Rate*d.Headroom.Median) * running(measured.Reference)
+	store := d.transactionTime(d.Scope, d.Leader.Rate*d.Headroom.Median)
+	storeWaits := store * (1 - running(measured.Reference))
 	for _, l := range d.Lines {
 		if l.Speedup != nil {
 			total := d.transactionTime(d.Scope, l.Rate)
-			cpu := total * running(l.Variant)
-			l.Split = &Split{Store: min(store, cpu), Manager: max(cpu-store, 0), Waiting: total - cpu}
+			added := max(total-store, 0)
+			waiting := min(max(total*(1-running(l.Variant))-storeWaits, 0), added)
+			l.Split = &Split{Store: total - added, Manager: added - waiting, Waiting: waiting}
 		}
 	}
 }

@@ -150,12 +150,20 @@ func TestDefaultRunEndsWithFiveSlides(t *testing.T) {
 		expect("plot -o review.pdf"+flags, exit.OK)
 		return strings.Count(testfile.Read(t, "review.pdf"), "/Type /Page\n")
 	}
-	if pages("") != 5 || testfile.Read(t, "review.pdf") != testfile.Read(t, stem+"-slides.pdf") || pages(" -variant rwmutex,sharded") != 4 {
+	if pages("") != 5 || testfile.Read(t, "review.pdf") != testfile.Read(t, stem+"-slides.pdf") || pages(" -variant rwmutex,sharded") != 4 ||
+		pages(" -variant all") != 5 {
 		t.Error("plot draws other slides")
 	}
 	expect("predict -machine lab -variant rwmutex,epoch -workload session-guarded/work=20us", exit.OK)
 	if pages("") != 6 {
 		t.Error("a saved prediction is no sixth slide")
+	}
+	saved, _ := filepath.Glob("results/*/*-prediction.json")
+	for path, source := range map[string]string{file: "1", saved[0]: "2"} {
+		testfile.Write(t, path, strings.Replace(testfile.Read(t, path), `"summary"`, `"source":"`+source+`","summary"`, 1))
+	}
+	if pages("") != 5 {
+		t.Error("a prediction about other code is a slide")
 	}
 }
 

@@ -36,6 +36,8 @@ func missing(charts []*Chart, name string) error {
 		if key == "ops" {
 			remedy = "the speed-ups against ops are length-baseline and length-rival"
 		}
+	} else if kind == "endurance" && similar != nil {
+		remedy = "choose another name"
 	} else if kind == "sweep" {
 		remedy += sweepFlags(subject)
 	}

@@ -20,11 +20,11 @@ var reviewSlides = []struct {
 	name, needs string
 	draw        func(*drawing, *verdict.Verdict) *Chart
 }{
-	{"1-choice", "two variants", (*drawing).choiceSlide},
-	{"2-threads", "a microbenchmark of two variants", (*drawing).threadsSlide},
-	{"3-time", "the store stage of this release", (*drawing).splitSlide},
-	{"4-padding", "epoch, in a run of this release", (*drawing).paddingSlide},
-	{"5-latency", "the endurance runs of two variants", (*drawing).tailSlide},
+	{"1-choice", "a choice between two variants", (*drawing).choiceSlide},
+	{"2-threads", "a choice, and a microbenchmark of its two variants", (*drawing).threadsSlide},
+	{"3-time", "a choice by the store stage, and its samples of a costless manager", (*drawing).splitSlide},
+	{"4-padding", "the samples of epoch with and without padding", (*drawing).paddingSlide},
+	{"5-latency", "a choice, and the endurance runs of its two variants", (*drawing).tailSlide},
 }
 
 // review draws the slides of a run with all stages, unless the user has named its workloads.
@@ -35,6 +35,9 @@ func (d *drawing) review() (charts []*Chart) {
 	}
 	for _, s := range reviewSlides {
 		if c := s.draw(d, v); c != nil {
+			if c.beside != nil && slices.Contains(c.beside.caveats, hollowCaveat) && !slices.Contains(c.caveats, hollowCaveat) {
+				c.caveat(hollowCaveat)
+			}
 			c.Name, c.review = Review+"-"+s.name, true
 			charts = append(charts, c)
 		}
@@ -46,7 +49,7 @@ func (d *drawing) review() (charts []*Chart) {
 func Lacking(charts []*Chart) (sentences []string) {
 	for _, s := range reviewSlides {
 		if !slices.ContainsFunc(charts, func(c *Chart) bool { return c.Name == Review+"-"+s.name }) {
-			sentences = append(sentences, "there is no "+Review+"-"+s.name+", which needs "+s.needs)
+			sentences = append(sentences, "there is no "+Review+"-"+s.name+": the run or your selection lacks "+s.needs)
 		}
 	}
 	return sentences
@@ -60,9 +63,12 @@ func (d *drawing) standing(v *verdict.Verdict) *drawing {
 	return part
 }
 
-// noteAbsent names the variants of the short table that a part of a slide lacks.
+// noteAbsent names the variants that a part of a slide lacks, among those of the short table and of the title.
 func noteAbsent(slide, part *Chart, v *verdict.Verdict, where string) {
-	absent := verdict.Only(v.Standings, func(l *verdict.Line) bool { return !l.Failed && !part.shows(l.Variant) })
+	absent := verdict.Only(v.Lines, func(l *verdict.Line) bool {
+		quoted := where == "" && (l == v.Challenger || l.Variant == v.Baseline)
+		return (quoted || slices.Contains(v.Standings, l)) && !l.Failed && !part.shows(l.Variant)
+	})
 	if len(absent) > 0 {
 		slide.caveat("Not shown" + where + ": " + format.List(verdict.Names(absent), "and") + ".")
 	}
@@ -124,7 +130,7 @@ func (d *drawing) splitSlide(v *verdict.Verdict) *Chart {
 		}
 	}
 	d.caption(c, scorecard.Caption(v)+" The store's work is a commit on an unsafe manager that costs almost nothing. "+
-		"The manager's CPU time includes spinning, and the work that it causes in the store and the Go runtime. Waiting is idle CPU time.")
+		"The manager's CPU time includes spinning, and the work that it causes in the store and the Go runtime. Waiting is the further time in which the CPUs do not run the store.")
 	if !v.KnowsWaiting {
 		c.caveat("This system reports no CPU time, so waiting counts as the manager's.")
 	}

@@ -77,6 +77,14 @@ func TestNoPlotDropsAVariantSilently(t *testing.T) {
 	}
 }
 
+func TestASlideNamesAHiddenVariantOfItsTitle(t *testing.T) {
+	for _, c := range Slides(verdict.Showing(scorecardtest.Review(2), []string{"rwmutex", "sharded"})) {
+		if !slices.Contains(c.caveats, "Not shown: epoch.") {
+			t.Errorf("%s has the caveats %q", c.Name, c.caveats)
+		}
+	}
+}
+
 func TestSlidesLeaveOutWhatFailedOrIsMissing(t *testing.T) {
 	r := scorecardtest.Review(2)
 	for _, c := range Slides(verdict.Excluding(r, []string{"epoch"})) {
@@ -85,7 +93,7 @@ func TestSlidesLeaveOutWhatFailedOrIsMissing(t *testing.T) {
 		}
 	}
 	r.Endurance, r.Padding = nil, nil
-	testtext.Contains(t, fmt.Sprint(len(Lacking(Slides(r))), Lacking(Slides(r))), "2 [", "slide-4-padding, which needs", "slide-5-latency")
+	testtext.Contains(t, fmt.Sprint(len(Lacking(Slides(r))), Lacking(Slides(r))), "2 [", "slide-4-padding: the run", "slide-5-latency")
 	if r.Facts.Named = true; Slides(r) != nil {
 		t.Error("a run of named workloads has slides")
 	}

@@ -101,10 +101,12 @@ func (c *Chart) dotted(rows string) []*Chart {
 // any, and the machine.
 func (d *drawing) caption(c *Chart, note string) {
 	c.caption = []string{note, d.machine()}
-	if slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
-		c.caveat("Hollow: unreliable (external load, or threads that did not overlap).")
+	if !c.stacked && slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
+		c.caveat(hollowCaveat)
 	}
 }
+
+const hollowCaveat = "Hollow: unreliable (external load, or threads that did not overlap)."
 
 func (c *Chart) caveat(sentence string) {
 	c.caption[0] += " " + sentence

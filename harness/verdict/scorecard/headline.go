@@ -100,7 +100,8 @@ func withWork(v *verdict.Verdict) string {
 		w := v.WithWork
 		interval, isRange := format.Interval(w.Median, w.Lo, w.Hi, format.Factor)
 		figure := when(w.Unreliable, "?") + format.Factor(w.Median) + when(isRange, "×, ") + interval
-		return ", " + cmp.Or(when(ties, "and"), "but") + " no clear lead (" + figure + ")" + work
+		return ", " + cmp.Or(when(ties, "and"), "but") + " no clear " + cmp.Or(when(v.Leader.Variant == v.Baseline, "difference"), "lead") +
+			" (" + figure + ")" + work
 	}
 	return when(v.WithWork != nil, ", and "+times(v.WithWork, true)+work)
 }

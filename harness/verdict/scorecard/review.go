@@ -13,7 +13,8 @@ import (
 func steps(v *verdict.Verdict) string {
 	var text string
 	if s := v.Steps; s != nil {
-		text = fmt.Sprintf("Shards give %s over one lock, and epochs %s over shards.", times(s[0], false), times(s[1], false))
+		step := func(f *verdict.Figure) string { return times(f, v.Line(f.Of).Tied && v.Line(f.Over).Tied) }
+		text = fmt.Sprintf("Shards give %s over one lock, and epochs %s over shards.", step(s[0]), step(s[1]))
 	}
 	return sentences(text, when(v.Headroom != nil, headroom(v)+"."))
 }
@@ -25,10 +26,13 @@ func headroom(v *verdict.Verdict) string {
 	return "A costless manager gives no further gain"
 }
 
-// Endured returns the endurance runs of the two variants of the gain, or nil if one is missing.
+// Endured returns the endurance runs of the two variants of the gain, or nil if one is missing. That of the choice
+// comes first.
 func Endured(v *verdict.Verdict) (of, over *measured.Endurance) {
 	if v.Gain == nil || v.Challenger.Endurance == nil || v.Line(v.Baseline).Endurance == nil {
 		return nil, nil
+	} else if v.Leader == v.Line(v.Baseline) {
+		return v.Leader.Endurance, v.Challenger.Endurance
 	}
 	return v.Challenger.Endurance, v.Line(v.Baseline).Endurance
 }
@@ -74,14 +78,14 @@ func ChoiceTitle(v *verdict.Verdict) string {
 		return Headline(v)
 	}
 	return opening(v, when(v.Timestamps, " if your rows have no xids"), func(s string) string { return s }) + ": " +
-		speedup(v, v.CannotTell) + withWork(v)
+		speedup(v, v.CannotTell || v.Gain.Unreliable) + withWork(v)
 }
 
 // ThreadsTitle quotes [verdict.Verdict.Alone].
 func ThreadsTitle(v *verdict.Verdict) string {
 	f := v.Alone
 	return fmt.Sprintf("On %s, %s alone has %s the throughput of %s",
-		format.Plural(f.Cases[0].Threads, when(!f.Cases[0].Pinned, "un")+"pinned thread"), f.Of, times(f, false), f.Over)
+		format.Plural(f.Cases[0].Threads, when(!f.Cases[0].Pinned, "un")+"pinned thread"), f.Of, times(f, f.Unreliable), f.Over)
 }
 
 // SplitTitle quotes [verdict.Verdict.Headroom], and the shares of the gain's two variants.
@@ -92,25 +96,28 @@ func SplitTitle(v *verdict.Verdict) string {
 		}
 		return missing
 	}
-	return "The manager's share of a commit is " + perVariant(v, share) + ". " + headroom(v)
+	return "The manager's share of a commit is " + perVariant(v, share) +
+		when(v.Gain.Unreliable || v.Headroom.Unreliable, " (unreliable)") + ". " + headroom(v)
 }
 
 // PaddingTitle quotes [verdict.Verdict.Padding].
 func PaddingTitle(v *verdict.Verdict) string {
 	f, answer := v.Padding, "This run cannot tell whether the pool's padding pays"
 	switch c := (verdict.ModeChange{Figure: f}); {
-	case f.CPUs < 2: // no cache line is shared
+	case f.CPUs < 2:
+		answer = "One CPU cannot show whether the pool's padding pays"
 	case c.Clear():
 		answer = cmp.Or(when(f.Median > 1, "The pool's padding pays"), "The pool's padding costs throughput")
 	case c.Slight():
 		answer = "The pool's padding makes little difference"
 	}
-	return fmt.Sprintf("%s: %s the autocommit writes on %s", answer, times(f, false), Threads(f.Scope, "thread"))
+	return fmt.Sprintf("%s: %s the autocommit writes on %s", answer, times(f, f.Unreliable), Threads(f.Scope, "thread"))
 }
 
 // TailTitle quotes the runs of [Endured].
 func TailTitle(v *verdict.Verdict) string {
 	of, over := Endured(v)
 	return fmt.Sprintf("%s against %s: p99.9 is %s, the slowest transaction %s, and the heap %s",
-		of.Variant, over.Variant, against(v, tail), against(v, slowest), against(v, peakHeap))
+		of.Variant, over.Variant, against(v, tail), against(v, slowest), against(v, peakHeap)) +
+		when(v.Run.Busy, " (the machine was busy)")
 }

@@ -50,12 +50,20 @@ epoch against rwmutex: p99.9 is 2 ms against 6 ms, the slowest transaction 810 m
 	}
 	r.Facts.Baseline = "sharded"
 	says(t, titles(), "1.25× the throughput of sharded|36 % with sharded|27 MiB against 12 MiB|!rwmutex")
+	r.Facts.Baseline = "epoch"
+	says(t, titles(), "but no clear difference|epoch against sharded|27 MiB against 12 MiB|!unreliable|!busy")
+	r.Busy = true
+	eachSample(slices.Concat(r.Rows, r.Store, r.Padding), func(s *measured.Slice) { s.Busy = true })
+	if text := titles(); strings.Count(text, "unreliable)") != 4 || !strings.HasSuffix(text, "(the machine was busy)") {
+		t.Error(text)
+	}
+	r = scorecardtest.Review(2)
 	for speeds, want := range map[string]string{"1.02": "makes little difference", "2": "costs throughput", "0.5,1,2": "cannot tell"} {
 		r.Padding = rows("autocommit 2 epoch=1 epoch/padding=false=" + speeds)
 		says(t, titles(), want)
 	}
 	r = scorecardtest.Review(1)
-	says(t, titles(), "cannot tell whether the pool's padding pays: 1.00× the autocommit writes on 1 thread")
+	says(t, titles(), "One CPU cannot show whether the pool's padding pays: 1.00× the autocommit writes on 1 thread")
 }
 
 func TestSplit(t *testing.T) {
@@ -77,7 +85,12 @@ func TestSplit(t *testing.T) {
 	})
 	edit(measured.Reference, func(s *measured.Slice) { s.Running = 1.5 })
 	edit("sharded", func(s *measured.Slice) { s.Running = 3 }) // the vacuum has found a spare CPU
-	check("with an idle floor", map[string]verdict.Split{"sharded": {Store: 600, Manager: 650}})
+	check("with an idle floor", map[string]verdict.Split{
+		"rwmutex": {Store: 800, Manager: 900, Waiting: 300}, "sharded": {Store: 800, Manager: 450},
+	})
+	edit("epoch", func(s *measured.Slice) { s.Running = 1 })
+	check("with more waiting than the floor saves", map[string]verdict.Split{"epoch": {Store: 800, Waiting: 200}})
+	edit("epoch", func(s *measured.Slice) { s.Running = 2 })
 	edit(measured.Reference, func(s *measured.Slice) { s.Running, s.Seconds = 2, 2*s.Seconds })
 	check("with a slow floor", map[string]verdict.Split{"epoch": {Store: 1000}})
 	says(t, answer(r), "A costless manager gives no further gain.")
@@ -92,6 +105,17 @@ func TestSplit(t *testing.T) {
 	r.Store = r.Store[:len(r.Store)-1]
 	if v := verdict.Decide(r); v.Headroom != nil || v.Leader.Split != nil {
 		t.Error("a floor that lacks a case gives a split")
+	}
+}
+
+func TestThreadsAreThoseOfAGuardedTransaction(t *testing.T) {
+	r := scorecardtest.Review(2)
+	for _, row := range r.Rows {
+		row.Workload = "session-txn"
+		r.Rows = slices.Insert(slices.Clone(r.Rows), 0, row)
+	}
+	if got := verdict.Decide(r).Alone.Cases[0].Workload; got != "session-guarded" {
+		t.Error(got)
 	}
 }
 
