@@ -62,7 +62,7 @@ func WriteHTML(w io.Writer, r *Report) error {
 
 func render(r *Report, draw func(*figure) (drawing, error)) ([]byte, error) {
 	t, err := template.New("page").Funcs(template.FuncMap{
-		"blocks": blocks, "svg": draw, "kind": kindOf, "cells": htmlCells, "wide": wide,
+		"blocks": blocks, "svg": draw, "cells": htmlCells, "wide": wide,
 	}).Parse(page)
 	if err != nil {
 		return nil, err
@@ -77,41 +77,18 @@ func render(r *Report, draw func(*figure) (drawing, error)) ([]byte, error) {
 }
 
 // blocks puts figures that follow one another into a block, which is drawn as a grid.
-func blocks(list []block) (out []any) {
-	var grid []*figure
-	flush := func() {
-		if grid != nil {
-			out, grid = append(out, grid), nil
-		}
-	}
+func blocks(list []block) (out []block) {
+	var row figureGrid
 	for _, b := range list {
-		if f, ok := b.(*figure); ok {
-			grid = append(grid, f)
-			continue
+		if f, ok := b.(*figure); !ok {
+			out, row = append(out, b), nil
+		} else if row = append(row, f); len(row) == 1 {
+			out = append(out, row)
+		} else {
+			out[len(out)-1] = row
 		}
-		flush()
-		out = append(out, b)
 	}
-	flush()
 	return out
-}
-
-func kindOf(b any) string {
-	switch b.(type) {
-	case paragraph:
-		return "paragraph"
-	case note:
-		return "note"
-	case heading:
-		return "heading"
-	case terms:
-		return "terms"
-	case *dataTable:
-		return "table"
-	case []*figure:
-		return "figures"
-	}
-	panic(fmt.Sprintf("report: no template for %T", b))
 }
 
 // htmlCells returns the head and the body of t.
@@ -125,9 +102,7 @@ func htmlCells(t *dataTable) template.HTML {
 			return class(when(t.Columns[k].Number, "n"))
 		}
 		switch row := t.Rows[n-1]; {
-		case k < 0:
-			return class(when(row.Group, "group"))
-		case k >= len(row.Cells):
+		case k < 0, k >= len(row.Cells):
 			return ""
 		case k == 0:
 			return class(when(t.repeats(n-1, k), "again"))

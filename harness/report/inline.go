@@ -22,19 +22,13 @@ func (t richText) HTML() template.HTML {
 		}
 		for k, plain := range strings.Split(part, "**") {
 			if k > 0 {
-				if bold {
-					b.WriteString("</strong>")
-				} else {
-					b.WriteString("<strong>")
-				}
+				b.WriteString("<" + when(bold, "/") + "strong>")
 				bold = !bold
 			}
 			b.WriteString(html.EscapeString(plain))
 		}
 	}
-	if bold {
-		b.WriteString("</strong>")
-	}
+	b.WriteString(when(bold, "</strong>"))
 	return template.HTML(b.String())
 }
 

@@ -59,9 +59,7 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 		for _, x := range s.Blocks {
 			b := &strings.Builder{}
 			b.WriteString("\n")
-			if err := writeBlock(b, x); err != nil {
-				return err
-			}
+			writeBlock(b, x)
 			p := piece{text: b.String()}
 			switch x := x.(type) {
 			case *figure:
@@ -112,7 +110,7 @@ func fit(pieces []piece) (left int) {
 	return left
 }
 
-func writeBlock(b *strings.Builder, x block) error {
+func writeBlock(b *strings.Builder, x block) {
 	switch x := x.(type) {
 	case paragraph:
 		b.WriteString(escaped(x.Text) + "\n")
@@ -134,10 +132,7 @@ func writeBlock(b *strings.Builder, x block) error {
 		b.WriteString("\n</details>\n")
 	case *figure:
 		writeFigure(b, x)
-	default:
-		return fmt.Errorf("report: no Markdown for %T", x)
 	}
-	return nil
 }
 
 func writeTable(b *strings.Builder, t *dataTable) {

@@ -71,8 +71,8 @@ func New(files []File, o Options) (*Report, error) {
 	stages := []*section{m.store(), m.endurance()}
 	if slices.ContainsFunc(m.runs, func(run *measured.Run) bool { return !run.Facts.Brief }) { // or else the slides say enough
 		shown = slices.Insert(shown, 1, m.throughput(), m.active(), m.latency(), m.memory())
-		if folded = append(folded, m.collector()); r.Scorecard != nil {
-			stages = append(stages, m.everyWorkload(r.Overview))
+		if folded = append(folded, m.collector()); r.Scorecard != nil && r.Overview != nil {
+			stages = append(stages, measuredSection("workloads", "Every workload", "The manager alone, and any trace.", []block{r.Overview}))
 		}
 	}
 	if folded = append(folded, m.machine(), m.glossary()); r.Scorecard != nil {

@@ -15,11 +15,6 @@ import (
 // headlineMode is the value of -mode that matches every mode, so that the one with the highest rank is taken.
 const headlineMode = "headline"
 
-// stagesOf returns the lists of cases in r.
-func stagesOf(r *measured.Run) []*[]measured.Row {
-	return append([]*[]measured.Row{&r.Rows}, r.AllLists()...)
-}
-
 // onlyVariants marks the variants of r that a -variant flag selects. A name that r has only with parameters
 // selects all of those.
 func onlyVariants(r *measured.Run, list []string) (*measured.Run, error) {
@@ -63,7 +58,7 @@ func onlyMode(r *measured.Run, mode string) (*measured.Run, error) {
 		return strings.FieldsFunc(s, func(c rune) bool { return strings.ContainsRune("/=, ", c) })
 	}
 	part, found, known := *r, mode == headlineMode, []string{headlineMode}
-	for _, rows := range stagesOf(&part) {
+	for _, rows := range append([]*[]measured.Row{&part.Rows}, part.AllLists()...) {
 		var best *measured.Row
 		for _, row := range (&measured.Run{Rows: *rows}).Measured() {
 			if name := strings.Replace(row.Mode(), ", gc ", "/gc=", 1); !slices.Contains(known, name) {

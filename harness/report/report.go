@@ -37,7 +37,9 @@ type section struct {
 }
 
 // A block is a [paragraph], [note], [*dataTable], [*figure] or [heading].
-type block interface{ block() }
+type block interface {
+	Kind() string // selects its template
+}
 
 // A paragraph is a block of running text.
 type paragraph struct{ Text richText }
@@ -75,7 +77,6 @@ type tableColumn struct {
 // A tableRow is one row of a [dataTable].
 type tableRow struct {
 	Variant string // the variant that the row is about; may be ""
-	Group   bool   // the row starts a group
 	Cells   []tableCell
 }
 
@@ -104,11 +105,16 @@ type figure struct {
 	machine string // its fingerprint
 }
 
-func (paragraph) block()  {}
-func (note) block()       {}
-func (heading) block()    {}
-func (*dataTable) block() {}
-func (*figure) block()    {}
+// A figureGrid has figures that follow one another in a page.
+type figureGrid []*figure
+
+func (paragraph) Kind() string  { return "paragraph" }
+func (note) Kind() string       { return "note" }
+func (heading) Kind() string    { return "heading" }
+func (terms) Kind() string      { return "terms" }
+func (*dataTable) Kind() string { return "table" }
+func (*figure) Kind() string    { return "figure" }
+func (figureGrid) Kind() string { return "figures" }
 
 func (s *section) add(blocks ...block)       { s.Blocks = append(s.Blocks, blocks...) }
 func (s *section) say(t richText)            { s.add(paragraph{t}) }
@@ -184,5 +190,3 @@ type terms []term
 
 // A term is a glossary entry.
 type term struct{ Name, Means richText }
-
-func (terms) block() {}

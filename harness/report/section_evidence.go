@@ -148,9 +148,6 @@ func whole(n int) richText { return richText(thousands(float64(n))) }
 func (m *model) isolated(s *section, f *evidence.File) {
 	t := isolationTable(f.Isolation).captioned(
 		"Anomalies at each isolation level, with the number of runs that showed them.")
-	for i, row := range t.Rows {
-		t.Rows[i].Group = i == 0 || row.Variant != t.Rows[i-1].Variant
-	}
 	t.Command = again(f)
 	s.add(t)
 }

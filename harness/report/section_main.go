@@ -37,26 +37,13 @@ func (m *model) latency() *section {
 	}
 	return measuredSection("latency", "Tail latency",
 		"Sampled calls. Times of a few nanoseconds are below the timer's resolution. `xbench plot -kind latency` draws every workload.",
-		plots, m.measures("Percentiles on every workload", "Latency: "+percentilesLegend, func(_ *measured.Run, row *measured.Row) (list []measure) {
-			for _, l := range row.Latencies {
-				if _, ok := l.At(0.5); ok {
-					list = append(list, measure{l.Op, percentiles(l, row.DoubtfulLatencies())})
-				}
-			}
-			return list
-		}))
+		plots)
 }
 
 func (m *model) memory() *section {
 	return measuredSection("memory", "Memory",
 		"Retained memory is the growth of the live heap during one short sample. It includes memory that a variant frees later.",
-		m.figures("memory-bytes", "memory-retained"),
-		m.measures("Allocations on every workload", "Heap allocations per operation.", func(_ *measured.Run, row *measured.Row) []measure {
-			if row.AllocsPerOp < 0 {
-				return nil
-			}
-			return []measure{{"allocations", tableCell{Text: counted(row.AllocsPerOp)}}}
-		}))
+		m.figures("memory-bytes", "memory-retained"))
 }
 
 func (m *model) tradeOffs() *section {
@@ -64,7 +51,7 @@ func (m *model) tradeOffs() *section {
 	t := &dataTable{Caption: "Properties of each design that the benchmarks do not show."}
 	t.column("Variant", "Design", "Snapshot cost", "Blocking", "Xid order", "Memory", "Snapshot too old", "Consider it if")
 	for _, v := range m.variants {
-		row := tableRow{Group: true, Cells: plain(code(v.Name))}
+		row := tableRow{Cells: plain(code(v.Name))}
 		for _, text := range []string{string(literal(v.Summary)), v.Price.Snapshot, v.Price.Blocks, v.Price.Order, v.Price.Memory, v.Price.Stale, v.Price.If} {
 			row.Cells = append(row.Cells, tableCell{Text: richText(cmp.Or(text, "–"))})
 		}
@@ -88,7 +75,7 @@ func (m *model) correct() *section {
 		t.Notes = append(t.Notes, richText(check.title)+": "+code(check.command+m.with()))
 	}
 	for _, v := range m.subjects() {
-		row := tableRow{Group: true, Cells: plain(code(v))}
+		row := tableRow{Cells: plain(code(v))}
 		for _, check := range checks {
 			row.Cells = append(row.Cells, cmp.Or(m.verdicts[v][check.kind], tableCell{"not checked", doubtful}))
 		}

@@ -66,7 +66,7 @@ func variantTable(caption richText, of *scorecard.Table) *dataTable {
 		t.figures(string(literal(c.Head)))
 	}
 	for _, l := range of.Lines {
-		row := tableRow{Group: true, Cells: plain(code(of.Columns[0].Cell(l)))}
+		row := tableRow{Cells: plain(code(of.Columns[0].Cell(l)))}
 		for _, c := range of.Columns[1:] {
 			cell := tableCell{Text: literal(c.Cell(l))}
 			if c.Status != nil {
@@ -105,13 +105,4 @@ func (m *model) store() *section {
 	}
 	s.add(stores.measures("Write conflicts", "Transactions that met a write conflict.", metrics("write-conflicts-percent", "% of attempts"))...)
 	return s
-}
-
-func (m *model) everyWorkload(overview *figure) *section {
-	var plots []block
-	if overview != nil {
-		plots = append(plots, overview)
-	}
-	return measuredSection("workloads", "Every workload",
-		"The manager alone, and any trace.", plots)
 }

@@ -70,8 +70,6 @@ func metrics(pairs ...string) func(*measured.Run, *measured.Row) []measure {
 	}
 }
 
-const percentilesLegend = "p50 / p99 / p99.9. A dash means too few samples; ? marks an unreliable measurement."
-
 func percentiles(l measured.Latency, unreliable bool) tableCell {
 	at := func(q float64) string {
 		if ns, ok := l.At(q); ok {

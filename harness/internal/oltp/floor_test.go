@@ -14,8 +14,7 @@ import (
 // update is lost. Above four CPUs, the floor has another clock.
 func TestStoreHasItsUsualWorkOnTheFloor(t *testing.T) {
 	procs := runtime.GOMAXPROCS(8)
-	timed := floor.New
-	managers := []core.Manager{timed(), timed(), timed()}
+	managers := []core.Manager{floor.New(), floor.New(), floor.New()}
 	runtime.GOMAXPROCS(1)
 	defer runtime.GOMAXPROCS(procs)
 	for i, l := range All(MinRows + 1) {
@@ -57,18 +56,17 @@ func TestTheFloorSurvivesStalledWorkers(t *testing.T) {
 
 // The floor is cheap only if sessions seldom share a counter. They must also waste few xids, which move the horizon.
 func TestTheFloorHandsOutXidsInBlocks(t *testing.T) {
-	m, rounds := floor.New(), 100
-	sessions, last, jumps := make([]core.Session, 256), make([]core.Xid, 256), 0
+	m, rounds, jumps := floor.New(), 100, 0
+	var sessions [256]core.Session
+	var last [256]core.Xid
+	for k := range sessions {
+		sessions[k] = core.Open(m)
+	}
 	for i := range rounds * len(sessions) {
-		k := i % len(sessions)
-		if sessions[k] == nil {
-			sessions[k] = core.Open(m)
-		}
-		x, _ := sessions[k].Begin()
-		if x != last[k]+1 {
+		k, before := i%len(sessions), last[i%len(sessions)]
+		if last[k], _ = sessions[k].Begin(); last[k] != before+1 {
 			jumps++
 		}
-		last[k] = x
 	}
 	if jumps > 2*len(sessions) {
 		t.Errorf("%d blocks for %d transactions in each of %d sessions", jumps, rounds, len(sessions))

@@ -124,11 +124,7 @@ func (c *Chart) inlineSVG(id, title, desc string, w, h vg.Length, paint func(dra
 	if _, err := canvas.WriteTo(&out); err != nil {
 		return "", fmt.Errorf("draw %s: %w", c.Name, err)
 	}
-	svg, err := in.fragment(compact(out.String()), w, h, title, desc)
-	if err != nil {
-		return "", fmt.Errorf("draw %s: %w", c.Name, err)
-	}
-	return svg, nil
+	return in.fragment(compact(out.String()), w, h, title, desc)
 }
 
 // An inline is a panel that is drawn for a page. The canvas knows no variables, so
@@ -183,7 +179,7 @@ func (in *inline) fragment(document string, w, h vg.Length, title, desc string) 
 		return in.expressions[c]
 	})
 	if unknown != "" {
-		return "", fmt.Errorf("unknown colour %s", unknown)
+		return "", fmt.Errorf("draw %s: unknown colour %s", title, unknown)
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" class="chart" role="img" viewBox="0 0 %g %g" aria-labelledby="%s-title" aria-describedby="%[3]s-desc">`+"\n",

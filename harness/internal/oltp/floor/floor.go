@@ -46,11 +46,9 @@ type Manager struct {
 }
 
 // New returns a floor.
-func New() core.Manager { return newFloor(runtime.GOMAXPROCS(0)) }
-
-func newFloor(cpus int) *Manager {
+func New() core.Manager {
 	m := new(Manager)
-	if cpus > mostCounting {
+	if runtime.GOMAXPROCS(0) > mostCounting {
 		m.start = time.Now()
 	}
 	m.next.Store(assumedLag + block)

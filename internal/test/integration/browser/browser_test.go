@@ -2,6 +2,7 @@ package browser
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"flag"
 	"fmt"
@@ -69,22 +70,21 @@ var page = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	var b bytes.Buffer
-	if err := report.WriteHTML(&b, r); err != nil {
-		return "", err
-	}
 	dir := *keep
 	if dir == "" {
 		if dir, err = os.MkdirTemp("", "report"); err != nil {
 			return "", err
 		}
 	}
-	file, err := filepath.Abs(filepath.Join(dir, "report.html"))
-	if err != nil {
-		return "", err
-	}
-	return file, os.WriteFile(file, b.Bytes(), 0o666)
+	return save(r, filepath.Join(dir, "report.html"))
 })
+
+// save writes a page, and returns its absolute path.
+func save(r *report.Report, file string) (string, error) {
+	var b bytes.Buffer
+	file, err := filepath.Abs(file)
+	return file, cmp.Or(err, report.WriteHTML(&b, r), os.WriteFile(file, b.Bytes(), 0o666))
+}
 
 // A tab is a tab with the page in it.
 type tab struct {

@@ -1,10 +1,8 @@
 package browser
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -60,15 +58,8 @@ func (x *tab) show(name string, run *measured.Run) {
 			s.Blocks = nil // below the first screen, and slow to draw
 		}
 	}
-	var b bytes.Buffer
-	if err := report.WriteHTML(&b, r); err != nil {
-		t.Fatal(err)
-	}
-	file, err := filepath.Abs(filepath.Join(cmp.Or(*keep, t.TempDir()), name+".html"))
+	file, err := save(r, filepath.Join(cmp.Or(*keep, t.TempDir()), name+".html"))
 	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(file, b.Bytes(), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	x.do(chromedp.Navigate("file://" + file))
