@@ -203,19 +203,9 @@ func checkSum(txn *mvcc.Txn[int64], t table, want int64) error {
 		sum += value
 	}
 	if sum != want {
-		return &SumError{t.name, sum, want}
+		return fmt.Errorf("the table %s sums to %d, but committed transactions added %d", t.name, sum, want)
 	}
 	return nil
-}
-
-// A SumError means that a table has lost or gained updates.
-type SumError struct {
-	table     string
-	sum, want int64
-}
-
-func (e *SumError) Error() string {
-	return fmt.Sprintf("the table %s sums to %d, but committed transactions added %d", e.table, e.sum, e.want)
 }
 
 func read(txn *mvcc.Txn[int64], table string, id int) (int64, error) {

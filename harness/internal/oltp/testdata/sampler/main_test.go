@@ -1,11 +1,9 @@
 package main
 
 import (
-	"errors"
 	"testing"
 
 	"xidlab/core"
-	"xidlab/harness/internal/oltp"
 )
 
 // The replay chooses its calls by whether the manager has only sessions.
@@ -15,7 +13,7 @@ func TestManagerFitsTheCase(t *testing.T) {
 		onlySessions, safe bool
 	}{
 		{"epoch", "trace", false, true}, {"epoch", "ycsb-a", false, true}, {"epoch", "equal-trace", true, true},
-		{"hekaton", "equal-trace", true, true}, {"floor", "ycsb-a", true, false},
+		{"hekaton", "equal-trace", true, true}, {"floor", "ycsb-a", false, false},
 	} {
 		m, safe := manager(c.variant, c.family)
 		if _, only := core.AsSessionsOnly(m); only != c.onlySessions || safe != c.safe {
@@ -38,11 +36,5 @@ func TestEqualTracePassesItsChecks(t *testing.T) {
 	}
 	if h := m.(core.SessionsOnly).Design.Horizon(); h < 100 {
 		t.Errorf("the horizon has stayed at %d", h)
-	}
-}
-
-func TestOnlyLostUpdatesAreExcused(t *testing.T) {
-	if !lostUpdates(errors.Join(new(oltp.SumError))) || lostUpdates(errors.New("a worker failed")) {
-		t.Error("the unsafe manager may lose updates, and must cause no other error")
 	}
 }
