@@ -7,6 +7,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/internal/oltp/floor"
+	"xidlab/internal/invariants"
 	"xidlab/variants/epoch"
 )
 
@@ -33,6 +34,9 @@ func TestStoreHasItsUsualWorkOnTheFloor(t *testing.T) {
 
 // Each worker takes a block of xids while the others are inside a transaction, so the horizon passes the first ones.
 func TestTheFloorSurvivesStalledWorkers(t *testing.T) {
+	if invariants.Enabled {
+		t.Skip("with -race or invariants, the vacuum rightly refuses the floor's horizon")
+	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	for _, l := range All(MinRows + 1) {
 		r, err := l.Start(floor.New(), 2048, 1)

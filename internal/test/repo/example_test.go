@@ -106,7 +106,7 @@ func (s shell) followReadmeInFull() {
 		{`no test files`},
 		{`mine: conformance suite: [1-9]\d* passed, 0 failed`, `skipped for lack of (?s:.*)core.Retainer`},
 		{`mine`, `complete`, `Not checked: mine: whether the vacuum keeps`},
-		{`rwmutex .* procarray .* mine\n`, `Warning: mine lacks Retainer`, `leaves\s+out\s+retain`},
+		{`rwmutex +sharded +epoch +mine\n`, `Warning: mine lacks Retainer`, `leaves\s+out\s+retain`},
 		{`report.html`},
 	}
 	if testsize.Long() { // all workloads, and so a scorecard
@@ -128,6 +128,7 @@ func TestExample(t *testing.T) {
 	if testsize.Long() { // the terminal shows only the first caveats
 		s.expect("cat report.html", 0, `mine\s+lacks\s[^:]*Retainer`)
 	}
+	s.expect(shortened("go tool xbench run -with ./mine -variant procarray,mine -plots=false"), 0)
 	s.expect("go tool xbench compare procarray mine -row Txn -margin 1000 | cat", 0, `B +mine`, `model of a design`)
 
 	// The saved checks do not cover edited code, and its prints stay out of the JSON.

@@ -40,8 +40,9 @@ func TestKilledCommandLeavesNoChild(t *testing.T) {
 	s.manager("mine", "m.csn++", "for m != nil {}")
 	s.expect("go build -o ../xbench xidlab/cmd/xbench && git init -q && git add -A && "+
 		"git -c user.name=t -c user.email=t@example.com commit -qm base", 0)
+	// The simulator soon ends a spin by itself, so predict also gets all other variants.
 	for line, depth := range map[string]int{"check": 1, "explore -processes=1 -program=snapshot": 2,
-		"predict -workload=txn -cores=1 -processes=1": 1, "gate -base=HEAD -workload=txn -layouts=1 -timeout=1h": 1} {
+		"predict -variant=all -processes=1": 1, "gate -base=HEAD -workload=txn -layouts=1 -timeout=1h": 1} {
 		temp := t.TempDir()
 		cmd := exec.Command("../xbench", strings.Fields(line+" -with=./mine -variant=mine")...)
 		cmd.Dir, cmd.Env = s.dir, append(os.Environ(), "GOWORK=off", "TMPDIR="+temp)
