@@ -15,14 +15,13 @@ import (
 
 // A model is what the sections are made from.
 type model struct {
-	files       []File
-	runs        []*measured.Run                 // that compare variants; the main run is first
-	judged      []*measured.Run                 // of -costs, newest first
-	variants    []variants.Variant              // that appear, in the order of the caller's, then of appearance
-	verdicts    map[string]map[string]tableCell // by subject and kind of evidence
-	charts      map[*measured.Run][]*plot.Chart
-	predictions []*plot.Chart
-	drawn       int // figures
+	files    []File
+	runs     []*measured.Run                 // that compare variants; the main run is first
+	judged   []*measured.Run                 // of -costs, newest first
+	variants []variants.Variant              // that appear, in the order of the caller's, then of appearance
+	verdicts map[string]map[string]tableCell // by subject and kind of evidence
+	charts   map[*measured.Run][]*plot.Chart
+	drawn    int // figures
 }
 
 // Options hold the information that result files do not contain.

@@ -26,12 +26,9 @@ func onlyVariants(r *measured.Run, list []string) (*measured.Run, error) {
 }
 
 func selectedNames(list []string, all []string) (shown []string, err error) {
-	if slices.Contains(list, "all") && !slices.Contains(all, "all") {
-		return all, nil
-	}
-	names, err := parameter.Expand(list, all)
+	names, err := parameter.ExpandVariants(list, all)
 	if err != nil {
-		return nil, fmt.Errorf("variant %w", err)
+		return nil, err
 	}
 	for _, name := range names {
 		name, err := inspect.StoredName(name, all)

@@ -20,9 +20,10 @@ func (m *model) otherRuns() *section {
 }
 
 func (m *model) response() *section {
+	const caption = "Response time: p50 / p99 / p99.9. A dash means too few samples; ? marks an unreliable measurement."
 	return measuredSection("response", "Response times",
 		"At a fixed rate, response time counts from a request's scheduled start, which avoids coordinated omission.",
-		m.figures("response"), m.measures("", "Response time: p50 / p99 / p99.9. A dash means too few samples; ? marks an unreliable measurement.", func(r *measured.Run, row *measured.Row) (list []measure) {
+		m.figures("response"), m.measures("", caption, func(r *measured.Run, row *measured.Row) (list []measure) {
 			for _, x := range row.Responses {
 				c := percentiles(x.Latency, r.Disturbed(row, x.Slices...))
 				if x.Saturated() {

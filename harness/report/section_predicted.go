@@ -47,7 +47,7 @@ func (m *model) curves(s *section, f *evidence.File) {
 	for _, sentence := range f.PredictionCaveats() {
 		s.note(literal(sentence))
 	}
-	m.predictions = plot.Predicted(f, m.variantNames())
+	charts := plot.Predicted(f, m.variantNames())
 	for i, curves := range p.Workloads() {
 		m.drawn++
 		s.add(heading{fmt.Sprint("predicted-", i+1), curves[0].Workload})
@@ -60,7 +60,7 @@ func (m *model) curves(s *section, f *evidence.File) {
 			s.note(literal(sentence)) // the Markdown form has no captions
 		}
 		// The section has said what the caption says.
-		s.add(&figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: m.predictions[i], Command: again(f), machine: p.Describe()}, limitTable(p, curves))
+		s.add(&figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: charts[i], Command: again(f), machine: p.Describe()}, limitTable(p, curves))
 		for _, other := range machines[1:] {
 			s.note(literal(strings.Join(slices.Insert(other.Gaps(curves[0].Workload), 0, other.Describe()), " ")))
 			s.add(limitTable(other.Prediction, other.Curves))

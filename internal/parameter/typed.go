@@ -43,6 +43,18 @@ func Expand(items, known []string) (names []string, err error) {
 	return names, nil
 }
 
+// ExpandVariants is [Expand] for a -variant flag, in which "all" stands for the known variants.
+func ExpandVariants(items, known []string) ([]string, error) {
+	if i := slices.Index(items, "all"); i >= 0 && !slices.Contains(known, "all") {
+		items = slices.Concat(items[:i], known, items[i+1:])
+	}
+	names, err := Expand(items, known)
+	if err != nil {
+		return nil, fmt.Errorf("variant %w", err)
+	}
+	return names, nil
+}
+
 // combine appends each value of a part such as "ops=1,4" to each name.
 func combine(names []string, part string) (longer []string) {
 	at := strings.IndexByte(part, '=') + 1

@@ -154,6 +154,7 @@ func TestDefaultRunEndsWithFiveSlides(t *testing.T) {
 		pages(" -variant all") != 5 {
 		t.Error("plot draws other slides")
 	}
+	expect("plot -o review.pdf -variant all,typo", exit.Usage)
 	expect("predict -machine lab -variant rwmutex,epoch -workload session-guarded/work=20us", exit.OK)
 	if pages("") != 6 {
 		t.Error("a saved prediction is no sixth slide")

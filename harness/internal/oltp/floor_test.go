@@ -7,6 +7,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/internal/oltp/floor"
+	"xidlab/harness/mvcc"
 	"xidlab/internal/invariants"
 	"xidlab/variants/epoch"
 )
@@ -55,6 +56,17 @@ func TestTheFloorSurvivesStalledWorkers(t *testing.T) {
 		if _, err := r.Finish(); err != nil || commits < stepTransactions/2 {
 			t.Errorf("%s: %v, and then %d commits", l.Name(), err, commits)
 		}
+	}
+}
+
+func TestTheFloorIsExcusedNoOtherError(t *testing.T) {
+	r, _ := All(MinRows)[0].Start(floor.New(), 1, 1)
+	w := r.(*run).workers[0]
+	if _, err := w.conn.Begin(mvcc.Snapshot); err != nil { // so each Begin of the worker fails
+		t.Fatal(err)
+	}
+	if w.Step(nil); w.err == nil || w.conflicts > 0 {
+		t.Errorf("%d conflicts, and the error %v", w.conflicts, w.err)
 	}
 }
 

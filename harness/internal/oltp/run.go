@@ -208,11 +208,13 @@ func checkSum(txn *mvcc.Txn[int64], t table, want int64) error {
 	return nil
 }
 
+var errLostRow = errors.New("which was never deleted")
+
 func read(txn *mvcc.Txn[int64], table string, id int) (int64, error) {
 	k := key(table, id)
 	value, ok, err := txn.Value(&k)
 	if err == nil && !ok {
-		err = fmt.Errorf("a snapshot sees no version of row %d of %s, which was never deleted", id, table)
+		err = fmt.Errorf("a snapshot sees no version of row %d of %s, %w", id, table, errLostRow)
 	}
 	return value, err
 }

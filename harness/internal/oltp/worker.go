@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"time"
 
+	"xidlab/core"
 	"xidlab/harness/internal/oltp/cpuwork"
 	"xidlab/harness/internal/workload"
 	"xidlab/harness/mvcc"
@@ -69,7 +70,7 @@ func (w *worker) batch() (commits int) {
 		case err == nil:
 			commits++
 		case err == errGivenUp:
-		case errors.Is(err, mvcc.ErrConflict), w.run.lossy: // the floor's horizon passes a worker that stalls
+		case errors.Is(err, mvcc.ErrConflict), w.run.lossy && errors.Is(err, core.ErrNotActive): // see package floor
 			w.conflicts++
 		case w.err == nil:
 			w.err = err
@@ -156,7 +157,7 @@ func (w *worker) deposit(txn *mvcc.Txn[int64], op operation) (err error) {
 // add computes the new value from the snapshot's, so a wrong snapshot changes the table's sum.
 func (w *worker) add(txn *mvcc.Txn[int64], table string, id int, delta int32) error {
 	value, err := read(txn, table, id)
-	if err != nil && w.run.lossy { // the next update replaces a lost row
+	if w.run.lossy && errors.Is(err, errLostRow) { // the next update replaces a lost row
 		err = nil
 	}
 	if err == nil && delta != 0 {

@@ -27,7 +27,7 @@ func predictedSlide(page Chart, f *evidence.File, looks map[string]look) *Chart 
 	c.tickCores(evidence.Longest(m.Curves).Last().Cores)
 
 	c.caption = []string{"PREDICTED, not measured. Shading marks the error band.", scaling.UpperLimit}
-	if slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
+	if c.hasHollow() {
 		c.caption[0] += " ? marks a figure that did not settle."
 	}
 	c.caption = append(c.caption, others...)

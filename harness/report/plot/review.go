@@ -35,7 +35,7 @@ func (d *drawing) review() (charts []*Chart) {
 	}
 	for _, s := range reviewSlides {
 		if c := s.draw(d, v); c != nil {
-			if c.beside != nil && slices.Contains(c.beside.caveats, hollowCaveat) && !slices.Contains(c.caveats, hollowCaveat) {
+			if c.beside != nil && c.beside.hasHollow() && !c.hasHollow() {
 				c.caveat(hollowCaveat)
 			}
 			c.Name, c.review = Review+"-"+s.name, true
@@ -66,7 +66,7 @@ func (d *drawing) standing(v *verdict.Verdict) *drawing {
 // noteAbsent names the variants that a part of a slide lacks, among those of the short table and of the title.
 func noteAbsent(slide, part *Chart, v *verdict.Verdict, where string) {
 	absent := verdict.Only(v.Lines, func(l *verdict.Line) bool {
-		quoted := where == "" && (l == v.Challenger || l.Variant == v.Baseline)
+		quoted := part == slide && (l == v.Challenger || l.Variant == v.Baseline)
 		return (quoted || slices.Contains(v.Standings, l)) && !l.Failed && !part.shows(l.Variant)
 	})
 	if len(absent) > 0 {
@@ -130,7 +130,11 @@ func (d *drawing) splitSlide(v *verdict.Verdict) *Chart {
 		}
 	}
 	d.caption(c, scorecard.Caption(v)+" The store's work is a commit on an unsafe manager that costs almost nothing. "+
-		"The manager's CPU time includes spinning, and the work that it causes in the store and the Go runtime. Waiting is the further time in which the CPUs do not run the store.")
+		"The manager's CPU time includes spinning, and the work that it causes in the store and the Go runtime. "+
+		"Waiting is the further time in which the CPUs do not run the store.")
+	if spoiled := verdict.Only(v.Standings, func(l *verdict.Line) bool { return l.Split != nil && l.Speedup.Unreliable }); len(spoiled) > 0 {
+		c.caveat("Unreliable: " + format.List(verdict.Names(spoiled), "and") + ".") // a hollow bar means waiting here
+	}
 	if !v.KnowsWaiting {
 		c.caveat("This system reports no CPU time, so waiting counts as the manager's.")
 	}

@@ -85,6 +85,21 @@ func TestASlideNamesAHiddenVariantOfItsTitle(t *testing.T) {
 	}
 }
 
+func TestSlidesExplainAnUnreliableVariant(t *testing.T) {
+	r := scorecardtest.Review(2)
+	spoil := func(rows []measured.Row) {
+		for _, row := range rows {
+			for i := range row.Slices {
+				row.Slices[i].Busy = row.Variant == "sharded"
+			}
+		}
+	}
+	spoil(r.Work)
+	testtext.Contains(t, Slides(r)[0].caption[0], hollowCaveat)
+	spoil(r.Store)
+	testtext.Contains(t, Slides(r)[2].caption[0], "Unreliable: sharded.")
+}
+
 func TestSlidesLeaveOutWhatFailedOrIsMissing(t *testing.T) {
 	r := scorecardtest.Review(2)
 	for _, c := range Slides(verdict.Excluding(r, []string{"epoch"})) {

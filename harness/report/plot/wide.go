@@ -101,9 +101,13 @@ func (c *Chart) dotted(rows string) []*Chart {
 // any, and the machine.
 func (d *drawing) caption(c *Chart, note string) {
 	c.caption = []string{note, d.machine()}
-	if !c.stacked && slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
+	if !c.stacked && c.hasHollow() {
 		c.caveat(hollowCaveat)
 	}
+}
+
+func (c *Chart) hasHollow() bool {
+	return slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow })
 }
 
 const hollowCaveat = "Hollow: unreliable (external load, or threads that did not overlap)."

@@ -22,20 +22,9 @@ func namesOf(list []variants.Variant) (names []string) {
 	return names
 }
 
-// everyVariant stands for all in a -variant flag.
-const everyVariant = "all"
-
-// VariantNames returns the names in a -variant flag; see [parameter.Expand].
+// VariantNames returns the names in a -variant flag; see [parameter.ExpandVariants].
 func VariantNames(list string, known []string) ([]string, error) {
-	names := flagset.Split(list)
-	if i := slices.Index(names, everyVariant); i >= 0 && !slices.Contains(known, everyVariant) {
-		names = slices.Replace(names, i, i+1, known...)
-	}
-	names, err := parameter.Expand(names, known)
-	if err != nil {
-		return nil, fmt.Errorf("variant %w", err)
-	}
-	return names, nil
+	return parameter.ExpandVariants(flagset.Split(list), known)
 }
 
 // WithParameters returns the variants that the names select, in the order of their designs in all.
