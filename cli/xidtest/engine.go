@@ -44,6 +44,11 @@ func adapt[E any](newEngine func() E) (func() core.Manager, error) {
 	case inspect.Timestamp:
 		kind, want, wrap = "a timestamp.Engine", methodsOf[timestamp.Engine](), withTimestamps
 		maps.DeleteFunc(want, func(name string, _ reflect.Type) bool { return name == "Discardable" && !has(name) })
+		if start := have["StartRead"]; start != nil && start.NumOut() == 2 {
+			reader := cmp.Or(have.argument("EndRead"), start.Out(0))
+			want["StartRead"] = signature(nil, types{reader, reflect.TypeFor[uint64]()})
+			want["EndRead"], wrap = signature(types{reader}, nil), withHandles
+		}
 	case inspect.Xids:
 		kind, want = "an xids.Engine", have.ofXidEngine()
 		wrap = func(e value) core.SessionManager { return withXids(e, want["Snapshot"] != nil) }
@@ -61,28 +66,33 @@ func adapt[E any](newEngine func() E) (func() core.Manager, error) {
 
 func (have methods) differences(want methods) (remedies []string) {
 	for _, name := range slices.Sorted(maps.Keys(want)) {
-		if signature := name + want[name].String()[len("func"):]; have[name] == nil {
-			remedies = append(remedies, "add the method "+signature)
+		if method := name + want[name].String()[len("func"):]; have[name] == nil {
+			remedies = append(remedies, "add the method "+method)
 		} else if have[name] != want[name] {
-			remedies = append(remedies, "change the method to "+signature)
+			remedies = append(remedies, "change the method to "+method)
 		}
 	}
 	return remedies
 }
 
+type types = []reflect.Type
+
+func signature(in, out types) reflect.Type { return reflect.FuncOf(in, out, false) }
+
+// argument returns the type of a method's first argument, or nil.
+func (have methods) argument(name string) reflect.Type {
+	if f := have[name]; f != nil && f.NumIn() > 0 {
+		return f.In(0)
+	}
+	return nil
+}
+
 // ofXidEngine returns the methods of the xids.Engine whose transactions Commit takes, and whose snapshots Sees takes.
 func (have methods) ofXidEngine() methods {
-	type types = []reflect.Type
 	xid, boolean := reflect.TypeFor[uint64](), reflect.TypeFor[bool]()
-	argument := func(name string) reflect.Type {
-		if f := have[name]; f != nil && f.NumIn() > 0 {
-			return f.In(0)
-		}
-		return nil
-	}
+	argument, f := have.argument, signature
 	txn := cmp.Or(argument("Commit"), argument("Abort"), xid)
 	snapshot := cmp.Or(argument("Release"), argument("Sees"), txn)
-	f := func(in, out types) reflect.Type { return reflect.FuncOf(in, out, false) }
 	want := methods{"Begin": f(nil, types{txn, xid}), "Commit": f(types{txn}, nil), "Abort": f(types{txn}, nil),
 		"Sees": f(types{snapshot, xid}, types{boolean})}
 	if taken := f(nil, types{snapshot}); snapshot != txn || have["Snapshot"] == taken || argument("Release") != nil {
@@ -103,6 +113,27 @@ func withTimestamps(engine value) core.SessionManager {
 		EndRead(uint64)
 		Commit(func(uint64))
 	}))
+}
+
+func withHandles(engine value) core.SessionManager {
+	m := engine.MethodByName
+	return timestamp.AdaptHandles(&handler{engine.Interface().(committer), m("StartRead"), m("EndRead")})
+}
+
+type committer interface{ Commit(func(uint64)) }
+
+// A handler has a type of readers that Go cannot infer from the arguments of [Check].
+type handler struct {
+	committer
+	start, end value
+}
+
+func (h *handler) XidtestEngine() value { return reflect.ValueOf(h.committer) }
+func (h *handler) EndRead(reader value) { h.end.Call([]value{reader}) }
+
+func (h *handler) StartRead() (reader value, ts uint64) {
+	results := h.start.Call(nil)
+	return results[0], results[1].Uint()
 }
 
 func withXids(engine value, snapshots bool) core.SessionManager {

@@ -13,7 +13,7 @@ const leastBlock, mostBlock = 64, 1 << 16
 // A session is also the view of its snapshots.
 type session struct {
 	m         *manager
-	engine    Engine
+	engine    transactor
 	writeBack func(x, stamp core.Xid)
 	apply     func(ts uint64) // s.stamp, bound once so that Commit does not allocate
 

@@ -10,7 +10,8 @@ import (
 // An Engine hands out the timestamps of a store. Its methods must be safe for concurrent use, and may block.
 // Commit timestamps lie between 1 and 2^59 - 1.
 //
-// It may also have the methods of a [core.Lagger] or a [core.Limiter], and a method Close.
+// It may also have the methods of a [core.Lagger] or a [core.Limiter], and a method Close. If its readers have handles,
+// see [AdaptHandles].
 //
 // With this optional method, the store also removes the versions between two readers; see [core.GuardLister]:
 //
@@ -44,12 +45,20 @@ type Engine interface {
 
 // Adapt returns a manager whose sessions call e. Retain calls StartRead, Release calls EndRead, Commit calls
 // Commit, and Horizon calls Discardable. Begin and Rollback do not reach e.
-func Adapt(e Engine) core.SessionManager { return &manager{engine: e, Methods: optional.Of(e)} }
+func Adapt(e Engine) core.SessionManager { return adapt(e, e) }
 
 // AdaptWithoutVacuum is [Adapt] for an engine without the method Discardable. A store on it keeps every version, and
 // never calls ListReaders.
 func AdaptWithoutVacuum(e transactor) core.SessionManager {
-	return &manager{engine: noVacuum{e}, Methods: optional.WithoutVacuum(e)}
+	return &manager{engine: e, vacuum: noVacuum{}, Methods: optional.WithoutVacuum(e)}
+}
+
+// adapt takes the vacuum, if there is one, and the optional methods from the user's own engine.
+func adapt[Own comparable](e transactor, own Own) core.SessionManager {
+	if vacuum, ok := optional.Owner(own).(discarder); ok {
+		return &manager{engine: e, vacuum: vacuum, Methods: optional.Of(own)}
+	}
+	return &manager{engine: e, vacuum: noVacuum{}, Methods: optional.WithoutVacuum(own)}
 }
 
 // A transactor is an Engine without Discardable.
@@ -59,7 +68,9 @@ type transactor interface {
 	Commit(func(uint64))
 }
 
-type noVacuum struct{ transactor }
+type discarder interface{ Discardable() uint64 }
+
+type noVacuum struct{}
 
 func (noVacuum) Discardable() uint64 { return 0 }
 
@@ -71,22 +82,23 @@ const firstXid = 1 << 59
 // adapter adds no contention to that of the engine.
 type manager struct {
 	optional.Methods
-	engine       Engine
+	engine       transactor
+	vacuum       discarder
 	_            [128]byte
 	reservedXids atomic.Uint64
 }
 
 func (m *manager) Open(writeBack func(x, stamp core.Xid)) core.Session {
 	s := &session{m: m, engine: m.engine, writeBack: writeBack}
+	if shared, ok := m.engine.(interface{ forSession() transactor }); ok {
+		s.engine = shared.forSession()
+	}
 	s.apply = s.stamp
 	return s
 }
 
 // Horizon keeps a result such as math.MaxUint64 from overflowing, so that the checks report it as too high.
-func (m *manager) Horizon() core.Xid { return core.Xid(min(m.engine.Discardable(), firstXid-1) + 1) }
-
-// Adapted lets xbench examine what a package's New has returned.
-func (m *manager) Adapted() Engine { return m.engine }
+func (m *manager) Horizon() core.Xid { return core.Xid(min(m.vacuum.Discardable(), firstXid-1) + 1) }
 
 // A lister is an Engine with the optional method.
 type lister interface {
@@ -94,13 +106,13 @@ type lister interface {
 }
 
 func (m *manager) Lists(outer core.GuardLister) bool {
-	_, ok := m.engine.(lister)
+	_, ok := m.vacuum.(lister)
 	return ok && outer == m
 }
 
 func (m *manager) GuardCSNs() (csns []uint64, from uint64) {
-	if l, ok := m.engine.(lister); ok {
+	if l, ok := m.vacuum.(lister); ok {
 		return l.ListReaders()
 	}
-	return nil, m.engine.Discardable()
+	return nil, m.vacuum.Discardable()
 }

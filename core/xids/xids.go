@@ -146,9 +146,9 @@ func (m *manager[Txn, Snapshot]) Hides(x core.Xid) bool {
 	return m.forgetter != nil && uint64(x) >= m.forgotten.Load()
 }
 
-// AdaptedXids lets xbench examine what a package's New has returned.
-func (m *manager[Txn, Snapshot]) AdaptedXids() (e interface{ Horizon() uint64 }, snapshotInBegin, keepsAborts bool) {
-	return m.bounder, m.snapshots == nil, m.forgetter != nil
+// AdaptedXids tells xbench which methods the engine has.
+func (m *manager[Txn, Snapshot]) AdaptedXids() (snapshotInBegin, keepsAborts bool) {
+	return m.snapshots == nil, m.forgetter != nil
 }
 
 // MaxOpen halves a limit of the engine if each session may need one transaction to read, and another to write.

@@ -146,7 +146,7 @@ func (m *Module) replaceInWorkspace(module, folder string) error {
 		}
 		return path
 	}
-	text := fmt.Sprintf("go %s\nreplace %s => %q\n", cmp.Or(old.Go, &modfile.Go{Version: "1.26.0"}).Version, module, folder)
+	text := fmt.Sprintf("go %s\nreplace %s => %q\n", cmp.Or(old.Go, &modfile.Go{Version: "1.27.0"}).Version, module, folder)
 	for _, use := range old.Use {
 		dir := use.Path
 		if !filepath.IsAbs(dir) {

@@ -9,6 +9,7 @@ import (
 	"go/types"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"golang.org/x/mod/module"
@@ -26,8 +27,9 @@ type Design struct {
 	SessionsOnly bool   // its New returns a core.SessionManager, or an engine for an adapter; set by Verify
 	adapter      string // the import path of that adapter, or ""
 	noVacuum     bool   // the engine lacks Horizon or Discardable
+	handles      bool   // its StartRead also returns a reader
 
-	result, resultImports string // of an xids.Engine; see xidsResult
+	result, resultImports string // of an engine for a generic adapter; see xidsResult
 
 	options  options            // set by Verify
 	settings []parameter.Values // see Tune
@@ -105,7 +107,6 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 		d.adapter = timestampPackage
 	case inspect.Xids:
 		d.adapter = xidsPackage
-		d.result, d.resultImports = xidsResult(constructor)
 	}
 	if d.adapter != "" {
 		adapter, err := packages.Load(cfg, d.adapter)
@@ -114,11 +115,16 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 		}
 		if manager = adapter[0].Types.Scope().Lookup("Engine"); d.adapter == xidsPackage {
 			manager = xidsInterface(constructor.Type(), manager)
+		} else if start := methodOf(constructor.Type(), "StartRead"); start != nil && start.Signature().Results().Len() == 2 {
+			d.handles, manager = true, withHandles(constructor.Type(), start.Signature().Results().At(0), manager)
 		}
 		vacuum := map[string]string{xidsPackage: "Horizon", timestampPackage: "Discardable"}[d.adapter]
 		if !resultHas(constructor.Type(), vacuum) {
-			d.noVacuum, manager = true, without(manager, vacuum)
+			d.noVacuum, manager = true, without(manager, nil, vacuum)
 		}
+	}
+	if kind == inspect.Xids || d.handles {
+		d.result, d.resultImports = xidsResult(constructor)
 	}
 	d.SessionsOnly = kind != inspect.Manager
 	if err := checkNew(constructor, manager); err != nil {
@@ -129,17 +135,26 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 	return err
 }
 
-// without returns a named interface less one method.
-func without(named types.Object, method string) types.Object {
-	var rest []*types.Func
+// without returns a named interface less some methods, and with the added ones.
+func without(named types.Object, added []*types.Func, methods ...string) types.Object {
 	for f := range named.Type().Underlying().(*types.Interface).Methods() {
-		if f.Name() != method {
-			rest = append(rest, f)
+		if !slices.Contains(methods, f.Name()) {
+			added = append(added, f)
 		}
 	}
 	name := types.NewTypeName(named.Pos(), named.Pkg(), named.Name(), nil)
-	types.NewNamed(name, types.NewInterfaceType(rest, nil).Complete(), nil)
+	types.NewNamed(name, types.NewInterfaceType(added, nil).Complete(), nil)
 	return name
+}
+
+// withHandles returns the form of timestamp.Engine for the readers that EndRead takes, or else StartRead returns.
+func withHandles(constructor types.Type, reader *types.Var, engine types.Object) types.Object {
+	if end := methodOf(constructor, "EndRead"); end != nil && end.Signature().Params().Len() > 0 {
+		reader = end.Signature().Params().At(0)
+	}
+	r, ts := types.NewParam(0, nil, "r", reader.Type()), types.NewParam(0, nil, "ts", types.Typ[types.Uint64])
+	added := []*types.Func{method("StartRead", nil, types.NewTuple(r, ts)), method("EndRead", types.NewTuple(r), nil)}
+	return without(engine, added, "StartRead", "EndRead")
 }
 
 func resultHas(constructor types.Type, method string) bool {

@@ -168,6 +168,8 @@ func (d Design) opened(name, core string) string {
 	parameter, result := d.conversion(core)
 	if d.adapter == xidsPackage {
 		name += "[xbenchTxn, xbenchSnapshot any]"
+	} else if d.handles {
+		name += "[xbenchReader any]"
 	}
 	return fmt.Sprintf(`func %s(m %s, failure ...error) %s.Manager {
 	if len(failure) > 0 && failure[0] != nil {
@@ -183,6 +185,9 @@ func (d Design) conversion(core string) (from, manager string) {
 	case d.adapter == xidsPackage && d.noVacuum:
 		return "interface{ Begin() (xbenchTxn, uint64); Commit(xbenchTxn); Abort(xbenchTxn); " +
 			"Sees(xbenchSnapshot, uint64) bool }", core + ".SessionsOnly{Design: xbenchXids.AdaptWithoutVacuum(m)}"
+	case d.handles:
+		return "interface{ StartRead() (xbenchReader, uint64); EndRead(xbenchReader); Commit(func(uint64)) }",
+			core + ".SessionsOnly{Design: xbenchTimestamp.AdaptHandles(m)}"
 	case d.noVacuum:
 		return "interface{ StartRead() uint64; EndRead(uint64); Commit(func(uint64)) }",
 			core + ".SessionsOnly{Design: xbenchTimestamp.AdaptWithoutVacuum(m)}"

@@ -31,15 +31,16 @@ func xidsInterface(constructor types.Type, generic types.Object) types.Object {
 	engine, _ := types.Instantiate(nil, generic.Type(), []types.Type{txn, snapshot}, false) // it validates nothing
 	var methods []*types.Func
 	if !types.Identical(snapshot, txn) || types.Identical(snapshot, taken) || types.Identical(snapshot, released) {
-		method := func(name string, params, results *types.Tuple) *types.Func {
-			return types.NewFunc(token.NoPos, nil, name, types.NewSignatureType(nil, nil, nil, params, results, false))
-		}
 		s := types.NewTuple(types.NewParam(token.NoPos, nil, "", snapshot))
 		methods = append(methods, method("Snapshot", nil, s), method("Release", s, nil))
 	}
 	name := types.NewTypeName(token.NoPos, generic.Pkg(), generic.Name(), nil)
 	types.NewNamed(name, types.NewInterfaceType(methods, []types.Type{engine}).Complete(), nil)
 	return name
+}
+
+func method(name string, params, results *types.Tuple) *types.Func {
+	return types.NewFunc(token.NoPos, nil, name, types.NewSignatureType(nil, nil, nil, params, results, false))
 }
 
 // commonest returns the type that occurs twice, or else the first that is not nil, or else the fallback.

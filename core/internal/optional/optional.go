@@ -14,22 +14,23 @@ type Methods struct {
 	limiter core.Limiter
 	close   func() error
 
-	unvacuumed reflect.Value // the engine, if it has no vacuum
+	engine     reflect.Value
+	unvacuumed bool
 }
 
 // WithoutVacuum is Of for an engine whose horizon never moves. That horizon counts as lagging, so no check expects
 // an exact one.
 func WithoutVacuum[Engine comparable](e Engine) Methods {
 	m := Of(e)
-	m.unvacuumed = reflect.ValueOf(Owner(e))
+	m.unvacuumed = true
 	return m
 }
 
 // LacksVacuum tells the checks that the horizon need not advance.
-func (m *Methods) LacksVacuum() bool { return m.unvacuumed.IsValid() }
+func (m *Methods) LacksVacuum() bool { return m.unvacuumed }
 
-// Unvacuumed lets xbench examine what a package's New has returned, if LacksVacuum holds.
-func (m *Methods) Unvacuumed() reflect.Value { return m.unvacuumed }
+// Adapted lets xbench examine what a package's New has returned.
+func (m *Methods) Adapted() reflect.Value { return m.engine }
 
 // Owner returns what has the optional methods. That is e, unless xidtest has wrapped an engine in it.
 func Owner[Engine comparable](e Engine) any {
@@ -41,6 +42,7 @@ func Owner[Engine comparable](e Engine) any {
 
 // Of finds the methods of an engine.
 func Of[Engine comparable](e Engine) (m Methods) {
+	m.engine = reflect.ValueOf(Owner(e))
 	m.lagger, _ = Owner(e).(core.Lagger)
 	m.limiter, _ = Owner(e).(core.Limiter)
 	switch c := Owner(e).(type) {

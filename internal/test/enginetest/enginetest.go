@@ -2,6 +2,7 @@
 package enginetest
 
 import (
+	"reflect"
 	"runtime"
 	"slices"
 
@@ -52,7 +53,7 @@ func (o Options) New() core.Manager {
 
 // EngineOf returns the engine behind a result of [Options.New].
 func EngineOf(m core.Manager) timestamp.Engine {
-	return m.(core.SessionsOnly).Design.(interface{ Adapted() timestamp.Engine }).Adapted()
+	return m.(core.SessionsOnly).Design.(interface{ Adapted() reflect.Value }).Adapted().Interface().(timestamp.Engine)
 }
 
 type engine struct {
