@@ -112,7 +112,9 @@ func (r *rewriter) name(e ast.Expr, id *ast.Ident) string {
 	if s.hook == "" && r.Target == ModelChecker {
 		s = modelled(r.info.Uses[id])
 	}
-	if s.hook == "" {
+	if v, ok := r.info.Uses[id].(*types.Var); ok && v.Kind() == types.PackageVar && r.schedules(v.Pkg().Path()) {
+		return "(*" + hookName + ".Global(&" + r.source(e) + "))"
+	} else if s.hook == "" {
 		return r.source(e)
 	}
 	r.trailer = append(r.trailer, "_ = "+types.ExprString(e)+s.typeArgs) // the import stays in use

@@ -62,20 +62,12 @@ func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) str
 	body := r.splice(file, special)
 	scope := pkg.Types.Scope()
 	for _, name := range scope.Names() {
-		if v, ok := scope.Lookup(name).(*types.Var); ok && file.Pos() <= v.Pos() && v.Pos() < file.End() {
-			r.trailer = append(r.trailer, r.global(name))
+		if v, ok := scope.Lookup(name).(*types.Var); ok && p.Target == Simulator && file.Pos() <= v.Pos() && v.Pos() < file.End() {
+			r.trailer = append(r.trailer, fmt.Sprintf("%s.Variable(&%s, %q)", hookName, name, pkg.Name+"."+name))
 		}
 	}
 	return fmt.Sprintf("%s%s%s\nfunc init() { _ = %s.Wait; %s }\n",
 		header, body, r.between(file.End(), file.FileEnd), hookName, strings.Join(r.trailer, "; "))
-}
-
-// global returns the statement that registers a package-level variable.
-func (r *rewriter) global(name string) string {
-	if r.Target == Simulator {
-		return fmt.Sprintf("%s.Variable(&%s, %q)", hookName, name, r.pkg.Name+"."+name)
-	}
-	return hookName + ".Global(&" + name + ")"
 }
 
 func (r *rewriter) between(from, to token.Pos) string {

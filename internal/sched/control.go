@@ -34,7 +34,7 @@ type shadowKey struct {
 // state before or after [Explore] or [Replay]. Calls may nest.
 func Control() (release func()) {
 	if explorations.Add(1) == 1 {
-		saveGlobals()
+		forgetGlobals()
 	}
 	return func() {
 		// The deferred calls of the goroutines that end here must not reach real locks and channels.

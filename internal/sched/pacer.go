@@ -67,7 +67,7 @@ func NewPacer() *Pacer {
 	if explorations.Load() > 0 || !pacing.CompareAndSwap(nil, p) {
 		panic("sched: the process already has a scheduler")
 	}
-	saveGlobals()
+	forgetGlobals()
 	return p
 }
 

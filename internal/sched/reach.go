@@ -1,7 +1,6 @@
 package sched
 
 import (
-	"bytes"
 	"reflect"
 	"slices"
 	"strings"
@@ -100,59 +99,4 @@ func Unscheduled[T any](root T) (found string) {
 	}}
 	w.walk(reflect.ValueOf(root), "")
 	return found
-}
-
-var (
-	globals  []reflect.Value // pointers to package-level variables
-	restores []func()
-)
-
-// Global registers a package-level variable, during initialization. The memory that it
-// reaches is saved when an exploration begins, and restored before each execution.
-func Global[T any](p *T) { globals = append(globals, reflect.ValueOf(p)) }
-
-func saveGlobals() {
-	restores = nil
-	w := walker{visit: func(v reflect.Value, _ string) bool {
-		switch v.Kind() {
-		case reflect.Pointer:
-			saveElements(reflect.SliceAt(v.Type().Elem(), v.UnsafePointer(), 1))
-		case reflect.Slice:
-			saveElements(v.Slice(0, v.Cap()))
-		case reflect.Map:
-			saved := reflect.MakeMap(v.Type())
-			live := reflect.ValueOf(v.Interface()) // the map, not the variable that holds it
-			copyMap(saved, live)
-			restores = append(restores, func() { copyMap(live, saved) })
-		}
-		return v.Type().PkgPath() != "sync"
-	}}
-	for _, p := range globals {
-		w.walk(p, "")
-	}
-}
-
-func saveElements(live reflect.Value) {
-	saved := reflect.MakeSlice(live.Type(), live.Len(), live.Len())
-	reflect.Copy(saved, live)
-	size := uintptr(live.Len()) * live.Type().Elem().Size()
-	restores = append(restores, func() {
-		// Unchanged memory may be read-only.
-		if !bytes.Equal(bytesAt(live.UnsafePointer(), size), bytesAt(saved.UnsafePointer(), size)) {
-			reflect.Copy(live, saved)
-		}
-	})
-}
-
-func copyMap(to, from reflect.Value) {
-	to.Clear()
-	for key, value := range from.Seq2() {
-		to.SetMapIndex(key, value)
-	}
-}
-
-func restoreGlobals() {
-	for _, restore := range restores {
-		restore()
-	}
 }

@@ -123,5 +123,8 @@ func WriteMap[M ~map[K]V, K comparable, V any](m M, site string) M {
 	return m
 }
 
-// Global registers a package-level variable, to be restored before each execution.
-func Global[T any](p *T) { sched.Global(p) }
+// Global wraps each use of a package-level variable, so that the next execution starts with its old value.
+func Global[T any](p *T) *T {
+	sched.Global(p)
+	return p
+}
