@@ -27,7 +27,7 @@ type Variant struct {
 	// with different values are not combined.
 	Source string
 	// Uninstrumented names the variant's imported packages that are not instrumented, so
-	// that the model checker can miss a data race in them. It is "" if there are none.
+	// that their work takes no time in the simulator. It is "" if there are none.
 	Uninstrumented string
 	// Fallback says why the variant runs on the logical clock instead of the hardware
 	// clock. It is "" if the variant did not fall back. [Variant.Resolve] sets it.

@@ -25,7 +25,6 @@ const (
 	reportVariable    = "XIDTEST_REPORT" // a file, which stays empty until there is a verdict
 	rerunVariable     = "XIDTEST_RERUN"
 	artifactsVariable = "XIDTEST_ARTIFACTS"
-	uncheckedVariable = "XIDTEST_UNCHECKED"
 )
 
 var wanted = os.Getenv(callVariable)
@@ -49,7 +48,7 @@ func (c *call) serve(open func() core.Manager) {
 	if testing.Short() {
 		work = short
 	}
-	v := variants.Variant{Name: build.VariantName(pkg, folder), New: open, Uninstrumented: os.Getenv(uncheckedVariable)}
+	v := variants.Variant{Name: build.VariantName(pkg, folder), New: open}
 	if !inspect.ValidName(v.Name) || inspect.IsOwn(v.Name) {
 		v.Name = "engine"
 	}

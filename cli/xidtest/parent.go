@@ -95,11 +95,11 @@ func (c *call) rebuild(ctx context.Context) (report string, err error) {
 	if err := watchSources(ctx, m); err != nil {
 		return "", err
 	}
-	exe, unchecked, err := m.Tests(ctx)
+	exe, err := m.Tests(ctx)
 	if err != nil {
 		return "", err
 	}
-	return c.start(ctx, exe, uncheckedVariable+"="+strings.Join(unchecked, ", "))
+	return c.start(ctx, exe)
 }
 
 // pattern selects the test for -run.

@@ -22,5 +22,5 @@ func (m *Module) Mutants(ctx context.Context) (exe string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return m.link(ctx, m.addMain(files, instrument.ModelChecker, nil, nil), files)
+	return m.link(ctx, m.addMain(files, instrument.ModelChecker, nil), files)
 }

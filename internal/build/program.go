@@ -19,7 +19,7 @@ import (
 func (m *Module) Program(ctx context.Context, designs []Design) (string, error) {
 	files, main := map[string][]byte{}, "xidlab/cmd/xbench"
 	if len(designs) > 0 {
-		main = m.addMain(files, instrument.ModelChecker, designs, nil)
+		main = m.addMain(files, instrument.ModelChecker, designs)
 	}
 	return m.link(ctx, main, files)
 }
@@ -48,21 +48,20 @@ func (m *Module) ModelChecker(ctx context.Context, designs []Design) (exe string
 	if len(accepted) == 0 {
 		return "", refused, nil
 	}
-	exe, err = m.linkRewritten(ctx, m.addMain(o.Files, instrument.ModelChecker, accepted, o.Unchecked), o)
+	exe, err = m.linkRewritten(ctx, m.addMain(o.Files, instrument.ModelChecker, accepted), o)
 	return exe, refused, err
 }
 
-// Tests builds the instrumented tests of the package in m.Dir. It also returns what they use without instrumentation.
-func (m *Module) Tests(ctx context.Context) (exe string, unchecked []string, err error) {
+// Tests builds the instrumented tests of the package in m.Dir.
+func (m *Module) Tests(ctx context.Context) (exe string, err error) {
 	o, err := instrument.ModelChecker.Overlay(ctx, m.Dir, m.env, m.flags(), []string{instrument.Tests})
 	if err != nil {
-		return "", nil, err
+		return "", err
 	} else if r := o.Refused[instrument.Tests]; r != nil {
-		return "", nil, r
+		return "", r
 	}
 	m.keepCopies(ctx)
-	exe, err = m.linkRewritten(ctx, instrument.Tests, o)
-	return exe, o.Unchecked[instrument.Tests], err
+	return m.linkRewritten(ctx, instrument.Tests, o)
 }
 
 // Folders returns those of the packages that [Module.Tests] builds, except the standard ones.
@@ -89,9 +88,9 @@ func importPaths(designs []Design) (paths []string) {
 }
 
 // addMain adds a main package for the target to files, and returns its folder.
-func (m *Module) addMain(files map[string][]byte, target instrument.Target, designs []Design, unchecked map[string][]string) string {
+func (m *Module) addMain(files map[string][]byte, target instrument.Target, designs []Design) string {
 	dir := filepath.Join(m.importer(designs), "xbench-main")
-	files[filepath.Join(dir, "main.go")] = mainSource(target.Main(), designs, unchecked)
+	files[filepath.Join(dir, "main.go")] = mainSource(target.Main(), designs)
 	return dir
 }
 
@@ -124,7 +123,7 @@ func (m *Module) importer(designs []Design) string {
 	return dir
 }
 
-func mainSource(library string, designs []Design, unchecked map[string][]string) []byte {
+func mainSource(library string, designs []Design) []byte {
 	var imports, list, openers strings.Builder
 	var names []string
 	for i, d := range designs {
@@ -133,10 +132,10 @@ func mainSource(library string, designs []Design, unchecked map[string][]string)
 		fmt.Fprintf(&imports, "\tp%d %q\n", i, d.ImportPath)
 		fmt.Fprintln(&openers, d.opened(opener, "core"))
 		for _, values := range append([]parameter.Values{nil}, d.settings...) {
-			fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, Uninstrumented: %q, "+
+			fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, "+
 				"New: func() core.Manager { return %s(p%d.New(%s)) }},\n",
 				values.Name(d.Variant, d.options.specs), d.summary(), d.Source,
-				strings.Join(unchecked[d.ImportPath], ", "), opener, i, d.options.argument(fmt.Sprint("p", i), values))
+				opener, i, d.options.argument(fmt.Sprint("p", i), values))
 		}
 	}
 	imports.WriteString(adapterImport(designs...))

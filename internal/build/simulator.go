@@ -27,7 +27,7 @@ func (m *Module) Simulator(ctx context.Context, designs []Design) (exe string, u
 			return "", nil, r
 		}
 	}
-	exe, err = m.link(ctx, m.addMain(o.Files, instrument.Simulator, designs, nil), o.Files)
+	exe, err = m.link(ctx, m.addMain(o.Files, instrument.Simulator, designs), o.Files)
 	if err != nil && !errors.Is(err, ErrEnvironment) {
 		err = fmt.Errorf("the code does not compile with the simulator's instrumentation: %w; xbench run measures it unchanged", err)
 	}

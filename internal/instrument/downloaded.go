@@ -30,15 +30,31 @@ func (r *rewriter) prepareDownloaded() (header string) {
 			return strings.HasPrefix(c.Text, "//go:linkname "+f.Name.Name+" ") || f.Doc != nil && slices.Contains(f.Doc.List, c)
 		})
 	}
-	if version.Compare(r.info.FileVersions[r.file], minVersion) >= 0 {
+	// The type checker gives a module without a go line the latest version, but the compiler gives it go1.16.
+	if version.Compare(r.info.FileVersions[r.file], minVersion) >= 0 && r.pkg.Module.GoVersion != "" {
 		return ""
 	}
 	r.disable(func(c *ast.Comment) bool { return constraint.IsGoBuild(c.Text) })
-	return fmt.Sprintf("//go:build %s\n\n//line %s:1\n", minVersion, r.pkg.Fset.File(r.file.FileStart).Name())
+	return "//go:build " + minVersion + "\n\n"
 }
 
 func (r *rewriter) refuse(o obstacle) string {
-	return fmt.Sprintf("%s.Refuse(%q); ", hookName, o.String()+", which the model checker cannot control: avoid the call in builds with the sim tag, or test with xbench check")
+	return fmt.Sprintf("%s.Refuse(%q); ", hookName, o.String()+", which the model checker cannot control")
+}
+
+// markUnchecked lets each statement that uses code which is not rewritten name that code when it runs.
+func (r *rewriter) markUnchecked() {
+	ast.PreorderStack(r.file, nil, func(n ast.Node, outer []ast.Node) bool {
+		id, _ := n.(*ast.Ident)
+		obj := r.info.Uses[id]
+		if obj == nil || obj.Pkg() == nil || obj.Parent() != nil && obj.Parent() != obj.Pkg().Scope() {
+			return true
+		}
+		if code := r.unchecked[obj.Pkg().Path()]; code != "" && hasBehaviour(obj) {
+			r.refusals[enclosingStatement(outer)] += fmt.Sprintf("%s.Unchecked(%q); ", hookName, code)
+		}
+		return true
+	})
 }
 
 // disable turns the selected directives into plain comments of the same length.

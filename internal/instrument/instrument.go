@@ -23,7 +23,8 @@
 //     call.
 //   - Each thread iterates over all maps in one of two orders, and skips NaN keys and entries added
 //     to a plain map meanwhile.
-//   - Package-level state behind a closure or an unsafe.Pointer is not restored. Interference
+//   - Package-level state that code reaches only through a closure or an unsafe.Pointer is not restored.
+//     Interference
 //     between two managers is not tested.
 //   - A copy of a held lock is unlocked; go vet finds those.
 package instrument
@@ -83,7 +84,8 @@ type program struct {
 	origins   map[string]origin            // by import path, as the next two
 	sources   map[string]*packages.Package // all but the standard ones
 	obstacles map[string][]obstacle
-	tests     []string // the import paths of the packages that [Tests] stands for
+	unchecked map[string]string // what of a package is not rewritten
+	tests     []string          // the import paths of the packages that [Tests] stands for
 }
 
 // An Overlay is the rewritten code of some packages. Unchecked and Refused are keyed by their
@@ -92,8 +94,8 @@ type Overlay struct {
 	Files   map[string][]byte           // by absolute file name
 	Modules map[string]*packages.Module // of the files, by path
 
-	// Unchecked lists imported code that uses no synchronization and is not rewritten, so that a
-	// data race on its memory can go unnoticed.
+	// Unchecked lists imported code that uses no synchronization and is not rewritten. The model checker
+	// names only what its searches reach; see markUnchecked.
 	Unchecked map[string][]string
 	Refused   map[string]*Refusal
 }
@@ -113,7 +115,11 @@ func (t Target) Overlay(ctx context.Context, dir string, env, flags, paths []str
 			o.Refused[path] = r
 			continue
 		}
-		accepted, o.Unchecked[path] = append(accepted, p.imports(path)...), p.unchecked(path)
+		for _, imported := range p.imports(path) {
+			if accepted = append(accepted, imported); p.unchecked[imported] != "" {
+				o.Unchecked[path] = append(o.Unchecked[path], p.unchecked[imported])
+			}
+		}
 	}
 	for path, pkg := range p.sources {
 		if !p.rewritten(path) || p.origins[path] != builtIn && !slices.Contains(accepted, path) {
@@ -156,18 +162,6 @@ func (p *program) imports(path string) []string {
 	return found
 }
 
-func (p *program) unchecked(root string) (found []string) {
-	for _, path := range p.imports(root) {
-		switch {
-		case p.origins[path] == foreign && !within(path, pureModules...):
-			found = append(found, path)
-		case p.origins[path] >= downloaded && hasAssembly(p.sources[path]):
-			found = append(found, "the assembly of "+path)
-		}
-	}
-	return found
-}
-
 func (t Target) load(ctx context.Context, dir string, env, flags, paths []string) (*program, error) {
 	library := t.Main()
 	dir, err := filepath.Abs(dir)
@@ -178,6 +172,7 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 	cfg.Mode = packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedModule
 	p := &program{Target: t, dir: dir}
 	p.origins, p.sources, p.obstacles = map[string]origin{}, map[string]*packages.Package{}, map[string][]obstacle{}
+	p.unchecked = map[string]string{}
 	if slices.Contains(paths, Tests) {
 		library = testLibrary
 	} else {
@@ -227,6 +222,11 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 		}
 		if t == ModelChecker && p.origins[path] == foreign && !used[path] && !cgo && !within(path, pureModules...) && !within(path, "xidlab") {
 			p.origins[path] = downloaded
+		}
+		if p.origins[path] == foreign && !within(path, pureModules...) {
+			p.unchecked[path] = path
+		} else if p.origins[path] >= downloaded && hasAssembly(pkg) {
+			p.unchecked[path] = "the assembly of " + path
 		}
 	}
 	return p, nil

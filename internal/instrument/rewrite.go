@@ -44,6 +44,7 @@ func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) str
 		for _, o := range r.inspect(pkg.PkgPath) {
 			r.refusals[o.statement] = r.refuse(o)
 		}
+		r.markUnchecked()
 	}
 	if p.origins[pkg.PkgPath] == downloaded || p.tests != nil {
 		header = r.prepareDownloaded()
@@ -56,8 +57,10 @@ func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) str
 				last, special[g] = g, r.text(g, file)
 			}
 		}
-		special[last] += "; var _ = " + hookName + ".Rewritten()"
+		special[last] += fmt.Sprintf("; var _ = %s.Rewritten(%t)", hookName, p.origins[pkg.PkgPath] == local)
 	}
+	// The compiler's errors would otherwise name a temporary file.
+	header += "//line " + pkg.Fset.File(file.FileStart).Name() + ":1\n"
 	header += strings.TrimPrefix(r.between(file.FileStart, file.Pos()), "\ufeff")
 	body := r.splice(file, special)
 	scope := pkg.Types.Scope()

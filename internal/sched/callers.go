@@ -3,6 +3,8 @@ package sched
 import (
 	"fmt"
 	"path"
+	"runtime"
+	"slices"
 
 	"xidlab/internal/stack"
 )
@@ -29,4 +31,33 @@ func viaManager() string {
 		}
 	}
 	return ""
+}
+
+// OwnFiles has the rewritten files that are the user's own, and not those of a library.
+var OwnFiles = map[string]bool{}
+
+// ancestry returns the current stack, followed by those of the go statements that have led to it.
+func ancestry() []uintptr {
+	var pcs [64]uintptr
+	var earlier []uintptr
+	if x := running.Load(); x != nil && x.cur != nil {
+		earlier = x.cur.ancestry
+	} else if controlled.current != nil {
+		earlier = controlled.current.ancestry
+	}
+	return slices.Concat(pcs[:runtime.Callers(2, pcs[:])], earlier)
+}
+
+// Refuse ends the search without a verdict. Inside a library, it adds the user's call that has led there.
+func Refuse(why string) {
+	if !Controlled() {
+		return
+	}
+	for frames, more := runtime.CallersFrames(ancestry()), !OwnFiles[caller().file]; more; {
+		var f runtime.Frame
+		if f, more = frames.Next(); OwnFiles[f.File] {
+			why, more = fmt.Sprintf("%s; your call in %s:%d leads there", why, path.Base(f.File), f.Line), false
+		}
+	}
+	panic(Undecided(why + ": avoid the call, at least in builds with the sim tag, or test with xbench check"))
 }

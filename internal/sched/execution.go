@@ -91,8 +91,9 @@ type thread struct {
 	footprint footprint // of a compound
 	awaited   *waiter   // of a follow
 
-	background bool   // it is a goroutine
-	origin     string // of a goroutine, in a detailed execution; see [Execution.Origin]
+	background bool      // it is a goroutine
+	origin     string    // of a goroutine, in a detailed execution; see [Execution.Origin]
+	ancestry   []uintptr // of a goroutine
 
 	clk  clock // dependence
 	sync clock // synchronization

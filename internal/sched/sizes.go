@@ -1,5 +1,10 @@
 package sched
 
+import (
+	"maps"
+	"slices"
+)
+
 // sizes outlives the executions.
 var sizes = map[string]bool{}
 
@@ -15,4 +20,19 @@ func Sizes() map[string]bool {
 	used := sizes
 	sizes = map[string]bool{}
 	return used
+}
+
+var unchecked = map[string]bool{}
+
+// UsesUnchecked notes that the program has run code which is not instrumented.
+func UsesUnchecked(code string) {
+	if Controlled() {
+		unchecked[code] = true
+	}
+}
+
+// Unchecked returns all such code since its last call.
+func Unchecked() []string {
+	defer clear(unchecked)
+	return slices.Collect(maps.Keys(unchecked))
 }

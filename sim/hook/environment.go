@@ -1,6 +1,7 @@
 package hook
 
 import (
+	"runtime"
 	"time"
 
 	"xidlab/internal/machine/live"
@@ -83,14 +84,17 @@ func Rand[T integer]() T {
 func RandFloat[T float32 | float64]() T { return T(draw()>>40) / (1 << 24) }
 
 // Refuse is inserted before a statement that the model checker cannot control. It ends the search without a verdict.
-func Refuse(why string) {
-	if sched.Controlled() {
-		panic(sched.Undecided(why))
-	}
-}
+func Refuse(why string) { sched.Refuse(why) }
 
-// Rewritten initializes a variable at the top of each file that is rewritten for the model checker.
-func Rewritten() bool {
-	sched.Instrument()
+// Unchecked is inserted before a statement that uses code which is not rewritten.
+func Unchecked(code string) { sched.UsesUnchecked(code) }
+
+// Rewritten initializes a variable at the top of each file that is rewritten for the model checker. own tells the
+// user's files from those of a library.
+func Rewritten(own bool) bool {
+	if sched.Instrument(); own {
+		_, file, _, _ := runtime.Caller(1)
+		sched.OwnFiles[file] = true
+	}
 	return true
 }

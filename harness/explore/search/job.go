@@ -57,9 +57,10 @@ type outcome struct {
 	Error     string // the manager has ended the process, or the job itself failed
 	NoVerdict string // why the manager is shown neither right nor wrong
 
-	Late    bool            // the job's limit has ended it
-	LeftOut string          // programs of a family that exceed a limit of the model checker
-	Sizes   map[string]bool // see [sched.Sizes]
+	Late      bool            // the job's limit has ended it
+	LeftOut   string          // programs of a family that exceed a limit of the model checker
+	Sizes     map[string]bool // see [sched.Sizes]
+	Unchecked []string        // see [sched.Unchecked]
 
 	SkipsCatchUp bool // see [explore.Result]
 }

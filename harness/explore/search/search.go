@@ -61,6 +61,8 @@ type Report struct {
 	Partial   bool   // the searches have ended early
 	Unwritten error  // a violation could not be saved
 	Evidence  *evidence.Explore
+
+	Uninstrumented map[string]string // by variant: the code that its searches have run without instrumentation
 }
 
 // Run searches in worker processes until the budget is spent. It returns an error only if it cannot start.
@@ -85,7 +87,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 		Executions: cfg.Executions}
 	failures := &failures{Dir: cfg.Dir, Command: cfg.Command, Test: cfg.Test}
 	var undecided []string // each reason of a variant once
-	reasons, began := map[[2]string]bool{}, time.Now()
+	reasons, unchecked, began := map[[2]string]bool{}, map[string][]string{}, time.Now()
 	found, ended := cfg.search(ctx, plan.Jobs(), func(j *searchJob, o *outcome) {
 		if cfg.Progress != nil {
 			cfg.Progress(min(time.Since(began).Seconds()/cfg.Budget.Seconds(), 1), j.String())
@@ -96,6 +98,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 				cfg.Note(undecided[len(undecided)-1])
 			}
 		}
+		unchecked[j.Variant] = append(unchecked[j.Variant], o.Unchecked...)
 		failures.Add(j, o)
 	})
 	var text strings.Builder
@@ -107,6 +110,14 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	found.failed, found.undecided = failures.Subjects, undecided
 	found.gaps = append(vacuumGaps(&text, cfg.Variants, found.failed), found.gaps...)
 	r := &Report{Partial: ended != nil, Unwritten: failures.Unwritten, Evidence: found.Explore}
+	r.Uninstrumented = map[string]string{}
+	for _, v := range cfg.Variants {
+		if code := slices.Compact(slices.Sorted(slices.Values(unchecked[v.Name]))); len(code) > 0 {
+			r.Uninstrumented[v.Name] = strings.Join(code, ", ")
+			found.gaps = append(found.gaps, fmt.Sprintf("%s uses %s, which is not instrumented, so a missing lock "+
+				"around it can pass (run xbench check with GOFLAGS=-race)", v.Name, r.Uninstrumented[v.Name]))
+		}
+	}
 	r.Verdict, r.Err = found.conclude(&text, &cfg, ended)
 	r.Text = text.String()
 	return r, nil

@@ -43,11 +43,6 @@ func (f *findings) conclude(w io.Writer, cfg *Config, ended error) (string, erro
 		gaps = append(gaps, "the searches without a verdict")
 		err, cause = exit.Join(err, exit.UsageError(errors.New(text))), cmp.Or(cause, errors.New(text))
 	}
-	for _, v := range cfg.Variants {
-		if v.Uninstrumented != "" {
-			gaps = append(gaps, fmt.Sprintf("%s uses %s, which is not instrumented, so a missing lock around it can pass (run xbench check with GOFLAGS=-race)", v.Name, v.Uninstrumented))
-		}
-	}
 	gaps = append(gaps, cfg.Gaps...)
 	t := f.Totals("")
 	passed := fmt.Sprintf("no violation in %s executions; %d of %d searches were complete", format.Compact(t.Executions), t.States[evidence.Complete], t.Searched())

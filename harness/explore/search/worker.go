@@ -84,7 +84,7 @@ func (w *worker) serve(in io.Reader, out io.Writer) error {
 		}
 		began := time.Now()
 		o := w.do(&j)
-		o.Took, o.Sizes = time.Since(began), sched.Sizes()
+		o.Took, o.Sizes, o.Unchecked = time.Since(began), sched.Sizes(), sched.Unchecked()
 		if err := outcomes.Encode(o); err != nil {
 			return err
 		}

@@ -81,7 +81,12 @@ func explorePrograms(ctx context.Context, inv *base.Invocation, f *exploreFlags)
 	}
 	inv.LabelModels(f.variant, f.mutant)
 	inv.Verdict = r.Verdict
-	return exit.Join(r.Err, save.Save(inv, r.Partial, func(e *evidence.File) { e.Explore = r.Evidence }))
+	return exit.Join(r.Err, save.Save(inv, r.Partial, func(e *evidence.File) {
+		e.Explore = r.Evidence
+		for i, d := range e.Designs {
+			e.Designs[i].Uninstrumented = r.Uninstrumented[d.Variant]
+		}
+	}))
 }
 
 // checkStarvation is explore -starvation.
