@@ -75,6 +75,7 @@ var runtimeFunctions = map[string]string{
 	"runtime.fastrand64": "Rand[uint64]()",
 	"runtime.rand":       "Rand[uint64]()",
 	"runtime.nanotime":   "Nanotime()",
+	"runtime.mallocgc":   "",
 	"runtime.memhash":    "",
 	"runtime.strhash":    "",
 	"runtime.typehash":   "",

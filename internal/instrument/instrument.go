@@ -33,12 +33,18 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"go/version"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
+	"golang.org/x/sync/errgroup"
 	"golang.org/x/tools/go/packages"
 
 	// The rewritten files need these packages, so go mod vendor must keep them.
@@ -121,21 +127,31 @@ func (t Target) Overlay(ctx context.Context, dir string, env, flags, paths []str
 			}
 		}
 	}
+	var mu sync.Mutex
+	var files errgroup.Group
+	files.SetLimit(runtime.GOMAXPROCS(0))
 	for path, pkg := range p.sources {
 		if !p.rewritten(path) || p.origins[path] != builtIn && !slices.Contains(accepted, path) {
 			continue
 		}
 		o.Modules[pkg.Module.Path] = pkg.Module
+		obstacles := p.inspect(path)
 		for _, file := range pkg.Syntax {
-			name := pkg.Fset.File(file.FileStart).Name()
-			src, err := os.ReadFile(name)
-			if err != nil {
-				return nil, err
-			}
-			o.Files[name] = []byte(p.rewrite(pkg, file, string(src)))
+			files.Go(func() error {
+				name := pkg.Fset.File(file.FileStart).Name()
+				src, err := os.ReadFile(name)
+				if err != nil {
+					return err
+				}
+				text := p.rewrite(pkg, file, string(src), obstacles)
+				mu.Lock()
+				defer mu.Unlock()
+				o.Files[name] = []byte(text)
+				return nil
+			})
 		}
 	}
-	return o, nil
+	return o, files.Wait()
 }
 
 func (p *program) rewritten(path string) bool {
@@ -169,16 +185,16 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 		return nil, err
 	}
 	cfg := &packages.Config{Context: ctx, Dir: dir, Env: append(os.Environ(), env...), BuildFlags: flags}
-	cfg.Mode = packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedModule
+	cfg.Mode = packages.NeedName | packages.NeedFiles | packages.NeedImports | packages.NeedDeps | packages.NeedModule
 	p := &program{Target: t, dir: dir}
 	p.origins, p.sources, p.obstacles = map[string]origin{}, map[string]*packages.Package{}, map[string][]obstacle{}
 	p.unchecked = map[string]string{}
-	if slices.Contains(paths, Tests) {
-		library = testLibrary
+	if cfg.Tests = slices.Contains(paths, Tests); cfg.Tests {
+		library, paths, cfg.Mode = testLibrary, []string{"."}, cfg.Mode|packages.NeedForTest
 	} else {
 		paths = append([]string{library}, paths...)
 	}
-	roots, err := p.loadPackages(cfg, paths)
+	roots, err := p.loadRoots(cfg, paths)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
@@ -207,13 +223,17 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 	if len(needed) == 0 {
 		return p, nil
 	}
-	cfg.Mode = packages.LoadSyntax | packages.NeedModule
-	loaded, err := p.loadPackages(cfg, needed)
-	if err != nil {
+	if !cfg.Tests {
+		paths = needed
+	}
+	cfg.Mode, cfg.ParseFile = cfg.Mode|packages.LoadAllSyntax, declarationsBeside(needed, roots)
+	if roots, err = p.loadRoots(cfg, paths); err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
-	for _, pkg := range loaded {
-		if len(pkg.Errors) > 0 {
+	for pkg := range packages.Postorder(roots) {
+		if !slices.Contains(needed, pkg.PkgPath) {
+			continue
+		} else if len(pkg.Errors) > 0 {
 			return nil, fmt.Errorf("cannot instrument %s: %w", pkg.PkgPath, pkg.Errors[0])
 		}
 		path, cgo := pkg.PkgPath, !slices.Equal(pkg.GoFiles, pkg.CompiledGoFiles)
@@ -230,6 +250,28 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 		}
 	}
 	return p, nil
+}
+
+// declarationsBeside returns a parser that drops the function bodies of all but the needed packages.
+//
+// So all types come from source. Export data would be faster to read, but the go command would compile every needed
+// package for it, which takes as long as the rewritten build.
+func declarationsBeside(needed []string, roots []*packages.Package) func(*token.FileSet, string, []byte) (*ast.File, error) {
+	unneeded := map[string]bool{}
+	for pkg := range packages.Postorder(roots) {
+		for _, name := range pkg.GoFiles {
+			unneeded[name] = !slices.Contains(needed, pkg.PkgPath)
+		}
+	}
+	return func(fset *token.FileSet, name string, src []byte) (*ast.File, error) {
+		file, err := parser.ParseFile(fset, name, src, parser.ParseComments|parser.SkipObjectResolution)
+		for _, d := range file.Decls {
+			if f, ok := d.(*ast.FuncDecl); ok && unneeded[name] {
+				f.Body = nil
+			}
+		}
+		return file, err
+	}
 }
 
 func originOf(pkg *packages.Package) origin {

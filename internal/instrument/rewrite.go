@@ -36,12 +36,12 @@ type rewriter struct {
 // texts holds the replacements of those children of a node that are not plain reads.
 type texts map[ast.Node]string
 
-func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) string {
+func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string, obstacles []obstacle) string {
 	r := &rewriter{program: p, pkg: pkg, info: pkg.TypesInfo, file: file, src: src, moved: texts{}, escaping: escaping(pkg.TypesInfo, file)}
 	r.refusals, r.bodies = texts{}, texts{}
 	header, special := "", texts{file.Name: file.Name.Name + "; import " + hookName + ` "xidlab/sim/hook"`}
 	if p.Target == ModelChecker {
-		for _, o := range r.inspect(pkg.PkgPath) {
+		for _, o := range obstacles {
 			r.refusals[o.statement] = r.refuse(o)
 		}
 		r.markUnchecked()

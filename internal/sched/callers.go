@@ -3,6 +3,7 @@ package sched
 import (
 	"fmt"
 	"path"
+	"reflect"
 	"runtime"
 	"slices"
 
@@ -48,14 +49,25 @@ func ancestry() []uintptr {
 	return slices.Concat(pcs[:runtime.Callers(2, pcs[:])], earlier)
 }
 
-// Refuse ends the search without a verdict. Inside a library, it adds the user's call that has led there.
+// ancestries has the first ancestry of each go statement, because a walk of the stack is slow.
+var ancestries = map[uintptr][]uintptr{}
+
+func ancestryOf(f func()) []uintptr {
+	code := reflect.ValueOf(f).Pointer()
+	if ancestries[code] == nil {
+		ancestries[code] = ancestry()
+	}
+	return ancestries[code]
+}
+
+// Refuse ends the search without a verdict. It adds the user's call that has led into the package of the caller.
 func Refuse(why string) {
 	if !Controlled() {
 		return
 	}
-	for frames, more := runtime.CallersFrames(ancestry()), !OwnFiles[caller().file]; more; {
+	for frames, more, in := runtime.CallersFrames(ancestry()), true, path.Dir(caller().file); more; {
 		var f runtime.Frame
-		if f, more = frames.Next(); OwnFiles[f.File] {
+		if f, more = frames.Next(); OwnFiles[f.File] && path.Dir(f.File) != in {
 			why, more = fmt.Sprintf("%s; your call in %s:%d leads there", why, path.Base(f.File), f.Line), false
 		}
 	}

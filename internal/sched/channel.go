@@ -40,7 +40,8 @@ type message struct {
 // A waiter is a send, receive or select.
 type waiter struct {
 	cases    []reflect.SelectCase
-	channels []*channel // of each case; nil for a nil channel and for default
+	channels []*channel  // of each case; nil for a nil channel and for default
+	few      [2]*channel // saves an allocation for them
 	arrived  *stamp
 
 	done    bool
@@ -105,6 +106,9 @@ func (c *channel) first(sending bool) (offer, bool) {
 
 // anyOffer chooses among the cases of a select that names c more than once.
 func (c *channel) anyOffer(fits func(offer) bool) offer {
+	if len(c.queue) == 1 {
+		return c.queue[0]
+	}
 	offers := slices.DeleteFunc(slices.Clone(c.queue), func(o offer) bool { return !fits(o) })
 	return offers[chooseFairly(len(offers))]
 }
@@ -289,6 +293,7 @@ func Select(cases ...reflect.SelectCase) (chosen int, value reflect.Value, ok bo
 		return chosen, value, ok
 	}
 	w := &waiter{cases: cases}
+	w.channels = w.few[:0]
 	for _, c := range cases {
 		w.channels = append(w.channels, channelOf(c.Chan))
 	}

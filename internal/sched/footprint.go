@@ -45,7 +45,7 @@ func (x *Execution) pend(k kind) {
 
 func (x *Execution) recordCompound(name string) *stamp {
 	t := x.cur
-	var set []sighting
+	set := make([]sighting, 0, 4)
 	t.footprint(func(h *header) { set = append(set, sighting{obj: x.of(h, "channel")}) })
 	i := x.recordSet(compound, set)
 	for _, s := range set { // nothing reads these objects

@@ -46,7 +46,7 @@ func (w *walker) walk(v reflect.Value, field string) {
 	}
 	if k := v.Kind(); k == reflect.Pointer || k == reflect.Slice || k == reflect.Map {
 		r := reference{typ: v.Type()}
-		if w.zeros && w.first(r) {
+		if w.zeros && !scheduledTypes[r] && w.first(r) {
 			w.walk(reflect.Zero(r.typ.Elem()), field)
 		}
 		if r.address = v.UnsafePointer(); k == reflect.Slice {
@@ -98,5 +98,13 @@ func Unscheduled[T any](root T) (found string) {
 		return true
 	}}
 	w.walk(reflect.ValueOf(root), "")
+	for r := range w.seen {
+		if found == "" && r.address == nil {
+			scheduledTypes[r] = true
+		}
+	}
 	return found
 }
+
+// scheduledTypes saves later walks through the zero elements of types in which [Unscheduled] has found nothing.
+var scheduledTypes = map[reference]bool{}
