@@ -2,6 +2,7 @@ package explore
 
 import (
 	"errors"
+	"slices"
 
 	"xidlab/core"
 	"xidlab/internal/follow"
@@ -95,6 +96,13 @@ func (c *client) start() []func() {
 	}
 	c.started = true
 	return c.bodies
+}
+
+// gaveUp reports whether a thread's call has failed with an error of its own, after a timeout. The contract does not
+// say what such a call has done.
+func (c *client) gaveUp() bool {
+	return sched.TimedOut() &&
+		slices.ContainsFunc(c.threads, func(a follow.Answer) bool { return a.Refused.Kind == follow.Undefined })
 }
 
 // finish does the end, and asks the final questions, after the threads have

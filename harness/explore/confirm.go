@@ -71,6 +71,8 @@ func (e *explorer) probe(schedule sched.Schedule) error {
 	x := sched.Rerun(e.c.start, schedule)
 	if e.judgeExecution(x) != "" {
 		return errUnrepeatable
+	} else if e.failure != nil || e.c.gaveUp() { // there are no answers to compare
+		return nil
 	}
 	returns := make([]int, len(e.ops))
 	for p := range returns {

@@ -215,10 +215,12 @@ func (e *explorer) examine(x *sched.Execution) *finding {
 
 // judgeExecution returns what kind of violation x is, or "".
 func (e *explorer) judgeExecution(x *sched.Execution) string {
-	if e.failure = x.Failure(); e.failure == nil {
+	if e.failure = x.Failure(); e.failure == nil && !e.c.gaveUp() {
 		e.failure = e.c.finish()
 	}
-	if e.failure != nil {
+	if e.failure == nil && e.c.gaveUp() || e.failure != nil && e.failure.GaveUp {
+		return ""
+	} else if e.failure != nil {
 		return e.failure.Kind.String()
 	}
 	if e.c.needs&serializes != 0 && e.judge().anomaly != nil {
@@ -242,13 +244,14 @@ func replay(ctx context.Context, open func() core.Manager, p Program, s *script,
 		Schedule: schedule.String(), Events: x.Events(),
 	}
 	failing, f := -1, x.Failure()
-	ended := f == nil && !x.Deviated() // the threads have
+	ended := f == nil && !x.Deviated() && !e.c.gaveUp() // the threads have
 	if ended {
 		f = e.c.finish()
 	}
 	switch {
 	case x.Deviated():
 		r.Failure = ScheduleMismatch
+	case f == nil && e.c.gaveUp(), f != nil && f.GaveUp:
 	case f != nil:
 		r.Failure, r.Witness = describeFailure(f)
 		if failing = f.Op; len(f.Waiting) > 0 {

@@ -110,7 +110,7 @@ func (l *ShadowLock) Do(op LockOp, rw bool) bool {
 	}
 	switch x, p := tick(), pacing.Load(); {
 	case x == nil && op.Release && *holders == 0 && (p == nil || !p.aborted):
-		panic(misuseError("sync: unlock of an unlocked lock")) // the standard lock would end the process
+		Fatal("sync: unlock of an unlocked lock") // no recover helps with the standard lock
 	case x != nil:
 		l.enter(x, rw)
 		ok := false

@@ -2,6 +2,7 @@ package sched
 
 import (
 	"fmt"
+	"reflect"
 	"unsafe"
 )
 
@@ -27,7 +28,7 @@ var controlled struct {
 
 type shadowKey struct {
 	address unsafe.Pointer
-	kind    any // a nil pointer of the shadow's type
+	kind    unsafe.Pointer // the shadow's type, which hashes faster than an interface
 }
 
 // Control extends an exploration until release is called, for code that uses a program's
@@ -68,7 +69,7 @@ func Shadow[T any](address unsafe.Pointer) *T {
 	if !Controlled() {
 		return nil
 	}
-	key := shadowKey{address, (*T)(nil)}
+	key := shadowKey{address, reflect.ValueOf(reflect.TypeFor[T]()).UnsafePointer()}
 	s, ok := controlled.shadows[key].(*T)
 	if !ok {
 		if controlled.shadows == nil {

@@ -50,8 +50,8 @@
 // to its deadline. Timers expire at these points only:
 //
 //   - One timer in each execution expires at any step, and each timer after every 16th call of the
-//     setup. Timeouts do not: those are the single timers and context deadlines of a second or more
-//     that a call or New sets.
+//     setup. The latter leaves out timeouts, which are the single timers and context deadlines of
+//     a second or more that a call or New sets.
 //   - While a call waits and nothing can run, the earliest timer expires. After 72 expiries the
 //     wait is a deadlock.
 package sched

@@ -2,6 +2,7 @@ package sched
 
 import (
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -45,6 +46,13 @@ func TestGoroutines(t *testing.T) {
 		}
 	}
 	timeOut := func(*state) { receive(startTimer(time.Hour, 0).C) }
+	watched := func(giveUp func()) part {
+		return func(s *state) {
+			if chosen, _, _ := Select(sending(s.c, 1), receiving(startTimer(time.Second, 0).C)); chosen == 1 {
+				giveUp()
+			}
+		}
+	}
 	nothing := func(*state) {}
 	for name, c := range map[string]struct {
 		setup, thread, end part
@@ -72,15 +80,15 @@ func TestGoroutines(t *testing.T) {
 			func(s *state) { s.l.Do(LockOp{Release: true}, false); call(s) }, "complete",
 		},
 
-		"clock ascends":            {nothing, func(*state) { t := Now(); require(Now().After(t)); Sleep(time.Hour); require(Now().Sub(t) > time.Hour) }, nothing, "complete"},
-		"tick inside a call":       {count, func(s *state) { n := s.n.Load(); require(s.n.Load() == n) }, nothing, "panic"},
-		"polling for ticks":        {count, poll, poll, "incomplete"},
-		"deadlock beside a ticker": {count, call, nothing, "deadlock"},
-		"timeout beside a ticker":  {count, timeOut, timeOut, "incomplete"},
-		"no needless timeout": {serve, func(s *state) {
-			chosen, _, _ := Select(sending(s.c, 1), receiving(startTimer(time.Second, 0).C))
-			require(chosen == 0)
-		}, nothing, "incomplete"},
+		"clock ascends":             {nothing, func(*state) { t := Now(); require(Now().After(t)); Sleep(time.Hour); require(Now().Sub(t) > time.Hour) }, nothing, "complete"},
+		"tick inside a call":        {count, func(s *state) { n := s.n.Load(); require(s.n.Load() == n) }, nothing, "panic"},
+		"polling for ticks":         {count, poll, poll, "incomplete"},
+		"deadlock beside a ticker":  {count, call, nothing, "deadlock"},
+		"timeout beside a ticker":   {count, timeOut, timeOut, "incomplete"},
+		"watchdog":                  {serve, watched(func() { require(false) }), nothing, "incomplete"},
+		"panic beside a timeout":    {nothing, func(*state) { startTimer(time.Hour, 0) }, func(*state) { require(false) }, "panic"},
+		"panic after a short timer": {nothing, func(*state) { (&Timer{F: func() { require(false) }}).Reset(1, 0) }, nothing, "panic"},
+		"accident after a timeout":  {serve, watched(func() { Close(reflect.Zero(reflect.TypeFor[chan int]())) }), nothing, "panic"},
 		"no value after Stop": {nothing, func(*state) {
 			t := startTimer(1, 0)
 			require(t.Stop() && !t.Stop())
@@ -102,7 +110,7 @@ func TestGoroutines(t *testing.T) {
 				found["cannot be reordered"] = found["cannot be reordered"] || !x.Reorder(program, nil)
 				f = Sequential(func() { c.end(s) })
 			}
-			if f != nil {
+			if f != nil && !f.GaveUp {
 				found[f.Kind.String()] = true
 			}
 			return true

@@ -21,7 +21,8 @@ func Made(v reflect.Value, name, size string) {
 		}
 		return
 	}
-	c := channelOf(v)
+	c := Shadow[channel](v.UnsafePointer())
+	c.known, c.unused = true, v.Cap()
 	if c.name, c.size = name, size; !controlled.detailed {
 		return
 	}

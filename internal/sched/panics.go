@@ -41,7 +41,8 @@ func failureOf(p any, when string) *Failure {
 		if at, _ := s.Innermost(); at.In("internal/sched", "harness/explore", "internal/follow") && !mayBeProvoked(p) {
 			f.Kind, f.Text = Uncontrolled, fmt.Sprintf("%s%v, in %v", OwnFault, p, at)
 		} else {
-			f.Text = fmt.Sprint(p, when, s.Own().Lines())
+			_, accident := p.(runtime.Error)
+			f.Text, f.GaveUp = fmt.Sprint(p, when, s.Own().Lines()), TimedOut() && (!accident || controlled.fatal != "")
 		}
 	}
 	return f
@@ -71,12 +72,15 @@ type misuseError string
 func (e misuseError) Error() string { return string(e) }
 func (misuseError) RuntimeError()   {}
 
+// Misuse panics as the standard library does. Unlike the program's own panic, no timeout excuses it.
+func Misuse(text string) { panic(misuseError(text)) }
+
 // failPanic records the panic p of t, which may be nil. The arguments are those of failureOf.
 func (x *Execution) failPanic(t *thread, p any, when string) {
 	f := failureOf(p, when)
 	if x.failure == nil {
 		x.fail(f.Kind, t, f.Text)
-		x.failure.Fatal = f.Fatal
+		x.failure.Fatal, x.failure.GaveUp = f.Fatal, f.GaveUp
 	}
 }
 

@@ -37,6 +37,7 @@ type Failure struct {
 	Thread, Op int       // whose it is, or -1
 	Waiting    []Waiting // the threads of a deadlock
 	Fatal      bool      // it is [Breached] because the program has recovered from a call of [Fatal]
+	GaveUp     bool      // the program has panicked on purpose, or called Fatal, after it has [TimedOut]
 }
 
 // A Waiting is a thread that cannot go on.

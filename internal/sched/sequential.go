@@ -89,7 +89,7 @@ func Settle() {
 	for i := 0; i < settleLimit && controlled.round(); i++ {
 	}
 	if controlled.fatal != "" {
-		panic(&Failure{Kind: Breached, Text: controlled.fatal, Thread: -1, Op: -1, Fatal: true})
+		panic(&Failure{Kind: Breached, Text: controlled.fatal, Thread: -1, Op: -1, Fatal: true, GaveUp: TimedOut()})
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 // A thread may stall for any time, so a timer could expire at any step, and a ticker without end.
 // The search tries two kinds of expiry, each the step of a goroutine of its own:
 //
-//   - One timer per execution expires at any step. Timeouts are exempt, since no design promises
-//     the right answer after one.
+//   - One timer per execution expires at any step. If it is a timeout, the program may then give
+//     up; see [TimedOut].
 //   - While a call waits and nothing can run, the timer with the earliest deadline expires.
 //
 // So a search with timers is not complete.
@@ -24,7 +24,8 @@ type logicalTime struct {
 	armed    []*Timer
 	expiries int // of the second kind
 
-	hasEarly, hasLate bool // whether those goroutines were started
+	ticking  bool // whether those goroutines were started
+	timedOut bool
 }
 
 const (
@@ -151,12 +152,9 @@ func (t *Timer) Reset(d, period time.Duration) (pending bool) {
 		t.expire()
 		return pending
 	}
-	early, late := !l.hasEarly && !t.timeout, !l.hasLate
-	l.hasEarly, l.hasLate = l.hasEarly || early, true
-	if early {
+	if !l.ticking {
+		l.ticking = true
 		spawn(l.expireEarly, clockOrigin)
-	}
-	if late {
 		spawn(l.expireLate, clockOrigin)
 	}
 	return pending
@@ -218,10 +216,19 @@ func awaitThreads() *Execution {
 func (l *logicalTime) expireEarly() {
 	awaitThreads()
 	transact("timer expires", l.anyTimer)
-	if timers := l.prompt(); len(timers) > 0 {
-		timers[Choose(len(timers))].expire()
+	choices := len(l.armed)
+	if len(l.prompt()) < choices { // some execution must have no timeout, because that excuses a panic
+		choices++
+	}
+	if i := Choose(choices); i < len(l.armed) {
+		l.timedOut = l.armed[i].timeout
+		l.armed[i].expire()
 	}
 }
+
+// TimedOut reports whether a timeout has expired although other threads could run. A watchdog may then panic or fail
+// its call. Every result that the program does give must still be right.
+func TimedOut() bool { return controlled.time.timedOut }
 
 func (l *logicalTime) expireLate() {
 	x := awaitThreads()

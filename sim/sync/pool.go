@@ -21,6 +21,9 @@ type Pool struct {
 type poolItem struct{ value any }
 
 func (p *Pool) Put(x any) {
+	if p == nil && x != nil {
+		sched.Misuse("nil Pool")
+	}
 	if live.Enabled && x != nil {
 		items := p.local()
 		*items = append(*items, poolItem{x})

@@ -61,6 +61,7 @@ var steps = map[string]func(*state){
 			s.cond.Wait()
 		}
 	},
+	"copy":    func(s *state) { new(reflect.ValueOf(&s.cond).Elem().Interface().(sync.Cond)).Signal() },
 	"once":    func(s *state) { s.once.Do(s.write) },
 	"add":     func(s *state) { s.group.Add(1) },
 	"done":    func(s *state) { s.group.Done() },
@@ -131,6 +132,10 @@ func TestLitmus(t *testing.T) {
 		"add add; write done | done | join read": "1",
 		"add add; write done | done read":        "data race",
 		"; done":                                 "panic",
+		"add; done add done | join":              ",panic",
+		"add; done | join add":                   "",
+		"; copy":                                 "",
+		"signal; copy":                           "panic",
 		"; write go":                             "",
 		"; go write":                             "data race",
 		"; write put | get?":                     ",1",

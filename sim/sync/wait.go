@@ -1,6 +1,7 @@
 package sync
 
 import (
+	"cmp"
 	"sync"
 	"unsafe"
 
@@ -48,7 +49,19 @@ type Cond struct {
 	L Locker
 
 	issued, served uint32
-	_              [unsafe.Sizeof(sync.Cond{}) - unsafe.Sizeof(Locker(nil)) - 8]byte
+	used           *Cond // its address at its first use
+	_              [unsafe.Sizeof(sync.Cond{}) - unsafe.Sizeof(Locker(nil)) - 8 - unsafe.Sizeof(uintptr(0))]byte
+}
+
+// step is [sched.Step] on a Cond that must not be a copy.
+func (c *Cond) step(method string, do func() (changed bool)) {
+	update(unsafe.Pointer(c))
+	sched.Step(c, "Cond", method, func() bool {
+		if c.used = cmp.Or(c.used, c); c.used != c {
+			sched.Misuse("sync.Cond is copied")
+		}
+		return do()
+	})
 }
 
 // NewCond returns a Cond with the lock l.
@@ -56,8 +69,7 @@ func NewCond(l Locker) *Cond { return &Cond{L: l} }
 
 func (c *Cond) Wait() {
 	var ticket uint32
-	update(unsafe.Pointer(c))
-	sched.Step(c, "Cond", "Wait", func() bool {
+	c.step("Wait", func() bool {
 		c.issued++
 		ticket = c.issued
 		return true
@@ -76,8 +88,7 @@ func (c *Cond) Broadcast() {
 }
 
 func (c *Cond) wake(method string, most uint32) {
-	update(unsafe.Pointer(c))
-	sched.Step(c, "Cond", method, func() bool {
+	c.step(method, func() bool {
 		n := min(most, c.issued-c.served)
 		if n > 0 {
 			c.served += n
@@ -90,7 +101,7 @@ func (c *Cond) wake(method string, most uint32) {
 // A WaitGroup is a [sync.WaitGroup] under the model checker. Done happens before the Wait that it unblocks.
 type WaitGroup struct {
 	count int64
-	_     int64
+	round int64 // how often count has returned to zero
 }
 
 func (g *WaitGroup) Add(delta int) { g.add("Add", delta) }
@@ -101,19 +112,32 @@ func (g *WaitGroup) add(method string, delta int) {
 	update(unsafe.Pointer(g))
 	sched.Step(g, "WaitGroup", method, func() bool {
 		g.count += int64(delta)
-		negative = g.count < 0
+		if negative = g.count < 0; g.count == 0 && delta < 0 {
+			g.round++
+		}
 		if delta < 0 {
 			sched.Release(g)
 		}
 		return true
 	})
 	if negative {
-		panic("sync: negative WaitGroup counter")
+		sched.Misuse("sync: negative WaitGroup counter")
 	}
 }
 
+// Wait panics, as the standard one does, if an Add comes between the Done that wakes it and its return.
 func (g *WaitGroup) Wait() {
-	poll(g, "WaitGroup", "Wait", func() (over, changed bool) { return g.count == 0, false })
+	round, reused := int64(-1), false
+	poll(g, "WaitGroup", "Wait", func() (over, changed bool) {
+		if round < 0 {
+			round = g.round
+		}
+		reused = g.count != 0 && g.round != round
+		return g.count == 0 || reused, false
+	})
+	if reused {
+		sched.Misuse("sync: WaitGroup is reused before previous Wait has returned")
+	}
 }
 
 // Go calls f in a goroutine that the model checker schedules.
