@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"xidlab/core"
+	"xidlab/internal/stack"
 )
 
 // A bank is a small multi-version store on a manager: the versions of each key are
@@ -367,6 +368,11 @@ func (t *trial) dealsAtOnce(seed uint64, threads, deals int) {
 	for i := range threads {
 		rng := rand.New(rand.NewPCG(seed, uint64(i)))
 		wg.Go(func() {
+			defer func() {
+				if p := stack.Recovered(recover()); p != nil {
+					errs[i] = errors.New("panic: " + stack.Panic(p))
+				}
+			}()
 			for n := 0; n < deals && errs[i] == nil; n++ {
 				d, err := b.open(rng)
 				for err == nil && !d.over {

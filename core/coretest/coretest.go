@@ -251,7 +251,7 @@ func record(name string, c check, newManager func() core.Manager) (found outcome
 	go func() {
 		defer close(done)
 		defer func() {
-			if p := recover(); p != nil {
+			if p := stack.Recovered(recover()); p != nil {
 				r.Errorf("panic: %s", stack.Panic(p))
 			}
 		}()

@@ -193,7 +193,7 @@ func (s *subject) checkRecordings(ctx context.Context, cfg stress.Config) error 
 
 // saved takes note of files that a check has written.
 func (s *subject) saved(files string) {
-	if s.engine != nil {
+	if s.engine != nil && s.Dir != "" {
 		s.engine.Saved = append(s.engine.Saved, files)
 	}
 }

@@ -121,13 +121,13 @@ func (r *rewriter) name(e ast.Expr, id *ast.Ident) string {
 	return hookName + "." + strings.Repeat("\n", strings.Count(r.source(e), "\n")) + s.hook
 }
 
-// fatal wraps the text of a function or method value, if id names one of package log that ends the process.
+// fatal wraps the text of a function or method value, if id names one of package log or testing that ends the run.
 func (r *rewriter) fatal(text string, id *ast.Ident) string {
 	f, ok := r.info.Uses[id].(*types.Func)
-	if !ok || r.Target != ModelChecker || !strings.HasPrefix(id.Name, "Fatal") || f.Pkg().Path() != "log" {
+	if !ok || r.Target != ModelChecker || !strings.HasPrefix(id.Name, "Fatal") || !within(f.Pkg().Path(), "log", "testing") {
 		return text
 	}
-	return hookName + ".Fatal(" + text + `, "` + id.Name + `")`
+	return hookName + ".Fatal(" + text + `, "` + f.Pkg().Name() + "." + id.Name + `")`
 }
 
 // indexed returns the text of x in the index or slice expression whole.

@@ -2,6 +2,7 @@ package instrument
 
 import (
 	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -68,12 +69,14 @@ func modelled(obj types.Object) substitute {
 var diagnostics = strings.Fields(`runtime.NumGoroutine runtime.ReadMemStats runtime.Callers runtime.Stack debug.Stack
 	pprof.Do pprof.Labels pprof.SetGoroutineLabels pprof.WithLabels`)
 
+var reportsToTest = regexp.MustCompile(`^(Error|Fail|Fatal|Helper|Log|Name)`).MatchString
+
 // controllable reports whether the model checker accepts obj in a rewritten package, whatever
 // standardUse says.
 func controllable(obj types.Object, user origin) bool {
 	path, name := obj.Pkg().Path(), obj.Pkg().Name()+"."+obj.Name()
 	return within(path, "context", "expvar", "hash/maphash", "sync", "time") || slices.Contains(diagnostics, name) ||
-		user == downloaded && (name == "os.Exit" || path == "reflect" && !usesChannel(obj))
+		path == "testing" && reportsToTest(obj.Name()) || user == downloaded && (name == "os.Exit" || path == "reflect" && !usesChannel(obj))
 }
 
 func usesChannel(obj types.Object) bool {

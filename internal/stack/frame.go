@@ -28,7 +28,7 @@ func (f Frame) String() string {
 // A Stack is a list of frames, the innermost first.
 type Stack []Frame
 
-// Current returns the stack of the caller. In a call that a panic has deferred, it starts where the panic was raised.
+// Current returns the stack of the caller. In a deferred call, it starts at any panic or Goexit that is running.
 func Current() Stack {
 	var pcs [128]uintptr
 	return stackOf(pcs[:runtime.Callers(2, pcs[:])])
@@ -38,7 +38,7 @@ func stackOf(pcs []uintptr) (s Stack) {
 	for frames, more := runtime.CallersFrames(pcs), len(pcs) > 0; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
-		if s = append(s, Frame{f.Function, f.File, f.Line}); f.Function == "runtime.gopanic" {
+		if s = append(s, Frame{f.Function, f.File, f.Line}); f.Function == "runtime.gopanic" || f.Function == "runtime.Goexit" {
 			s = s[:0]
 		}
 	}
@@ -137,3 +137,20 @@ func (s Stack) Lines() string {
 
 // Panic describes the panic p, which a deferred call has just recovered, with the manager's frames.
 func Panic(p any) string { return fmt.Sprint(p) + Current().Own().Lines() }
+
+// Recovered takes the result of recover from the deferred function at the bottom of a goroutine. If a manager has
+// called runtime.Goexit, it returns a text that stands for a panic. The goroutine still ends.
+func Recovered(p any) any {
+	if p == nil && exiting() && len(Current().Own()) > 0 {
+		return "the call has ended its goroutine with runtime.Goexit, as t.Fatal does"
+	}
+	return p
+}
+
+// Exiting reports whether runtime.Goexit has called the deferred function that asks.
+func Exiting() bool { return exiting() }
+
+func exiting() bool {
+	pc, _, _, _ := runtime.Caller(3)
+	return runtime.FuncForPC(pc).Name() == "runtime.Goexit"
+}

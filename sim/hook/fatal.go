@@ -7,23 +7,23 @@ import (
 	"xidlab/internal/sched"
 )
 
-// Fatal wraps f, which is the function or method of package log with the given name: Fatal, Fatalf or Fatalln.
+// Fatal wraps f, which is the function or method with the given name, such as log.Fatalf or testing.Fatal.
 // In the model checker, the result fails the execution instead of ending the process.
 func Fatal[F func(...any) | func(string, ...any)](f F, name string) F {
 	switch p := any(&f).(type) {
 	case *func(string, ...any):
 		original := *p
 		*p = func(format string, v ...any) {
-			sched.Fatal("log.Fatalf: " + fmt.Sprintf(format, v...))
+			sched.Fatal(name + ": " + fmt.Sprintf(format, v...))
 			original(format, v...)
 		}
 	case *func(...any):
 		original, text := *p, fmt.Sprint
-		if name == "Fatalln" {
+		if name == "log.Fatalln" {
 			text = fmt.Sprintln
 		}
 		*p = func(v ...any) {
-			sched.Fatal("log." + name + ": " + text(v...))
+			sched.Fatal(name + ": " + text(v...))
 			original(v...)
 		}
 	}

@@ -55,7 +55,7 @@ func (r *Recording) Run(rounds int, body func(*Worker)) error {
 	ended := make(chan string, len(r.Workers))
 	for id, w := range r.Workers {
 		go func() {
-			defer func() { ended <- failureOf(id, recover()) }()
+			defer func() { ended <- failureOf(id, stack.Recovered(recover())) }()
 			for i, start := range starts {
 				all := int64((i + 1) * len(r.Workers))
 				if arrived.Add(1) == all {

@@ -56,6 +56,7 @@ type outcome struct {
 	Stress    *stressed
 	Error     string // the manager has ended the process, or the job itself failed
 	NoVerdict string // why the manager is shown neither right nor wrong
+	EndsTest  bool   // the worker runs in a Go test that the manager has failed; what the test prints follows
 
 	Late      bool            // the job's limit has ended it
 	LeftOut   string          // programs of a family that exceed a limit of the model checker

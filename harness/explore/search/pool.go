@@ -140,12 +140,16 @@ func (w *process) do(ctx context.Context, j *searchJob, grace time.Duration) (o 
 		if err == nil {
 			err = w.out.Decode(&o)
 		}
+		if o.EndsTest {
+			printed, _ := io.ReadAll(io.MultiReader(w.out.Buffered(), w.printed)) // until the process has ended
+			o.Error = "the engine has failed the test: " + strings.TrimSuffix(strings.TrimSpace(string(printed)), "\nFAIL")
+		}
 		answer <- err
 	}()
 	select {
 	case err := <-answer:
 		if err == nil {
-			return o, true
+			return o, !o.EndsTest
 		}
 		if _, garbled := errors.AsType[*json.SyntaxError](err); garbled {
 			return outcome{NoVerdict: "no verdict: a package prints to standard output through a copy of os.Stdout: print to standard error"}, false

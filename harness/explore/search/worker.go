@@ -19,6 +19,7 @@ import (
 	"xidlab/internal/exit"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
+	"xidlab/internal/stack"
 	"xidlab/variants"
 )
 
@@ -63,6 +64,11 @@ func (w *worker) serve(in io.Reader, out io.Writer) error {
 	os.Stdout, os.Stderr = discard, discard
 	log.SetOutput(discard)
 	debug.SetMaxStack(maxStack)
+	defer func() {
+		if stack.Exiting() { // t.FailNow has come from a thread of the search
+			_ = outcomes.Encode(outcome{EndsTest: true}) // or else nobody waits for it
+		}
+	}()
 	failed := make(chan error)
 	go func() {
 		for in := json.NewDecoder(in); ; {

@@ -229,7 +229,7 @@ func (p *phase) fail(text string, inEngine *calllog.Failure) {
 
 // catch is deferred by each goroutine.
 func (p *phase) catch() {
-	if cause := recover(); cause != nil {
+	if cause := stack.Recovered(recover()); cause != nil {
 		p.report(finding{kind: unsafe, text: fmt.Sprint("panic: ", cause), frames: stack.Current().Own().Lines()})
 	}
 }

@@ -189,7 +189,7 @@ var errPanicked, errBreach = errors.New("panicked"), errors.New("found")
 
 // caught makes a panic an error. Package onerow reports a wrong result by a panic of its own.
 func caught(who string, err *error) {
-	switch p := recover().(type) {
+	switch p := stack.Recovered(recover()).(type) {
 	case nil:
 	case sched.Breach:
 		*err = &brokenError{err: fmt.Errorf("%s %w: %s", who, errBreach, p)}
@@ -286,16 +286,16 @@ func (h *hand) live(ready chan<- error) {
 	}
 	ready <- err
 	for range h.next {
-		h.err = h.work()
-		h.done <- struct{}{}
+		h.work()
 	}
 }
 
 // work is a window. All begin it together, or else nothing overlaps; and unless
 // steps are counted, it is over for all as soon as it is for one.
-func (h *hand) work() (err error) {
+func (h *hand) work() {
+	defer func() { h.done <- struct{}{} }()
 	defer h.stop.Store(true)
-	defer caught(fmt.Sprintf("worker %d", h.rec.Number()), &err)
+	defer caught(fmt.Sprintf("worker %d", h.rec.Number()), &h.err)
 	h.begun.Add(1)
 	for spins := 1; h.begun.Load() < int32(len(h.workers)) && !h.stop.Load(); spins++ {
 		if spins%100 == 0 {
@@ -311,5 +311,4 @@ func (h *hand) work() (err error) {
 		h.w.Step(nil)
 	}
 	h.rec.Pause()
-	return nil
 }

@@ -23,6 +23,7 @@ import (
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
+	"xidlab/internal/stack"
 )
 
 const (
@@ -243,7 +244,7 @@ func (r *run) fail(violation string) {
 // guarded turns a panic of the manager into a violation.
 func (r *run) guarded(f func()) {
 	defer func() {
-		if p := recover(); p != nil {
+		if p := stack.Recovered(recover()); p != nil {
 			r.fail(fmt.Sprintf("panic: %v (%s)", p, panicSite()))
 		}
 	}()

@@ -18,6 +18,7 @@ import (
 	"xidlab/internal/affinity"
 	"xidlab/internal/measured"
 	"xidlab/internal/pin"
+	"xidlab/internal/stack"
 )
 
 // A sliceRun is one measured window of one load on one manager.
@@ -424,7 +425,7 @@ func (r *sliceRun) linger(w *worker) {
 
 // caught is deferred by what a worker does: a panic is of the manager.
 func (r *sliceRun) caught(w *worker) {
-	if p := recover(); p != nil {
+	if p := stack.Recovered(recover()); p != nil {
 		w.panicked = panicError(p)
 		r.stop.Store(true) // others may wait for what this one holds
 		r.finished.Add(1)
