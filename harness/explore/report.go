@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"xidlab/internal/calllog"
 	"xidlab/internal/sched"
 )
 
@@ -30,7 +31,8 @@ type Report struct {
 
 	// Engine is set for an engine behind an adapter, unless its calls do not show the failure. It tells the same
 	// execution in the engine's own calls and source lines. Its Failure says which promise broke. It has no names.
-	Engine *Report `json:",omitempty"`
+	Engine  *Report          `json:",omitempty"`
+	Promise *calllog.Promise `json:",omitempty"` // in such a report, the one that broke, if any
 }
 
 // A ReportOp is an operation of a Report.

@@ -16,7 +16,7 @@ import (
 	"xidlab/internal/horizon"
 )
 
-// failures saves the violations of a run, and prints one for each manager.
+// failures collects the violations of a run. It prints and saves the shortest of each kind.
 type failures struct {
 	Dir     string // for the files
 	Command string // runs xbench explore on these variants
@@ -32,7 +32,7 @@ type failures struct {
 type failure struct {
 	search  string // the job's name
 	program string // its name
-	kind    string
+	kind
 	text    string          // if there is no report
 	report  *explore.Report // or nil
 	file    []byte          // the report as a file for Replay
@@ -40,20 +40,26 @@ type failure struct {
 	cut     bool            // it is not minimal
 }
 
+// A kind tells the failures of different bugs apart.
+type kind struct {
+	name    string // or
+	promise int    // 1 + the one that an engine has broken
+}
+
 // Add takes the outcome of a job, whether it has failed or not. Of the parts of one search it keeps the shortest failure.
 func (fs *failures) Add(j *searchJob, o *outcome) {
-	f := failure{search: j.String(), program: j.Program.Name, kind: "failure without a schedule", text: o.Error}
+	f := failure{search: j.String(), program: j.Program.Name, name: "failure without a schedule", text: o.Error}
 	if v := o.Violation; v != nil {
-		f.kind, f.report, f.cut, f.file = v.Kind, v.Report, v.Cut, encodeViolation(j, o)
+		f.name, f.report, f.cut, f.file = v.Kind, v.Report, v.Cut, encodeViolation(j, o)
+		if told := v.Report.Engine; told != nil && told.Promise != nil { // the adapter has one kind for many promises
+			f.kind = kind{promise: 1 + int(*told.Promise)}
+		}
 	} else if o.Error == "" {
 		return
 	}
 	all := fs.of[j.subject()]
 	if slices.ContainsFunc(all, func(g failure) bool { return g.search == f.search && byRank(g, f) <= 0 }) {
 		return
-	}
-	if f.report != nil && !fs.Test {
-		fs.write(&f)
 	}
 	if fs.of == nil {
 		fs.of = map[string][]failure{}
@@ -99,8 +105,8 @@ func readable(r *explore.Report) *explore.Report {
 }
 
 // byKind returns the shortest failure of each kind in order, and the number of failures of each.
-func (fs *failures) byKind(subject string) (shortest []failure, counts map[string]int) {
-	counts = map[string]int{}
+func (fs *failures) byKind(subject string) (shortest []failure, counts map[kind]int) {
+	counts = map[kind]int{}
 	for _, f := range slices.SortedStableFunc(slices.Values(fs.of[subject]), byRank) {
 		if counts[f.kind]++; counts[f.kind] == 1 {
 			shortest = append(shortest, f)
@@ -132,13 +138,11 @@ func (fs *failures) Print(w io.Writer) {
 		if first.report == nil {
 			fmt.Fprint(w, format.Paragraph("FAIL ", len("FAIL "), format.Line(first.search+": "+first.text)))
 		} else {
-			if fs.Test {
-				fs.write(&first)
-			}
+			fs.write(&first)
 			_ = readable(first.report).WriteText(w) // the command reports a failed write of its output
 		}
 		fmt.Fprint(w, first.written)
-		kind := fmt.Sprintf("the kind %q", first.kind)
+		kind := fmt.Sprintf("the kind %q", first.name)
 		if first.report != nil && first.report.Engine != nil { // the name is that of the adapter's failure
 			kind = "this kind"
 		}
@@ -150,9 +154,12 @@ func (fs *failures) Print(w io.Writer) {
 			}
 			example := format.Line(f.text)
 			if f.report != nil {
-				example = cmp.Or(f.report.Replay, format.Line(readable(f.report).Failure))
+				if example = format.Line(readable(f.report).Failure); !fs.Test {
+					fs.write(&f)
+					example += "\n          " + f.report.Replay
+				}
 			}
-			fmt.Fprintf(w, "also      %d × %s: %s\n", counts[f.kind], f.kind, example)
+			fmt.Fprintf(w, "also      %d × %s\n", counts[f.kind], example)
 		}
 		fmt.Fprintln(w)
 	}

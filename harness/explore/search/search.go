@@ -88,9 +88,14 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	failures := &failures{Dir: cfg.Dir, Command: cfg.Command, Test: cfg.Test}
 	var undecided []string // each reason of a variant once
 	reasons, unchecked, began := map[[2]string]bool{}, map[string][]string{}, time.Now()
-	found, ended := cfg.search(ctx, plan.Jobs(), func(j *searchJob, o *outcome) {
+	jobs, searched := plan.Jobs(), 0
+	found, ended := cfg.search(ctx, jobs, func(j *searchJob, o *outcome) {
+		done := time.Since(began).Seconds() / cfg.Budget.Seconds()
+		if searched++; cfg.Executions > 0 {
+			done = float64(searched) / float64(len(jobs))
+		}
 		if cfg.Progress != nil {
-			cfg.Progress(min(time.Since(began).Seconds()/cfg.Budget.Seconds(), 1), j.String())
+			cfg.Progress(min(done, 1), j.String())
 		}
 		if key := [2]string{j.Variant, o.NoVerdict}; o.NoVerdict != "" && !reasons[key] {
 			reasons[key], undecided = true, append(undecided, format.Line(j.String()+": "+o.NoVerdict))
