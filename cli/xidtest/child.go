@@ -12,6 +12,7 @@ import (
 	"xidlab/harness/check"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
+	"xidlab/internal/format"
 	"xidlab/internal/inspect"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
@@ -26,6 +27,26 @@ const (
 	rerunVariable     = "XIDTEST_RERUN"
 	artifactsVariable = "XIDTEST_ARTIFACTS"
 )
+
+// Beside the report, the child keeps files with these suffixes up to date.
+const (
+	progressFile = ".progress"
+	foundFile    = ".found" // the failures so far, in case that a later check ends the process
+)
+
+func tell(file, text string) { _ = os.WriteFile(os.Getenv(reportVariable)+file, []byte(text), 0o666) } // at best
+
+func progress(done float64, what string) {
+	tell(progressFile, fmt.Sprintf("%.0f %%: %s", 100*done, what))
+}
+
+// wrapped breaks a verdict into lines. What was not checked starts a new one.
+func wrapped(verdict string) (lines string) {
+	for line := range strings.Lines(strings.Replace(verdict, ". Not checked:", ".\nNot checked:", 1)) {
+		lines += format.Paragraph("", 2, format.Line(line))
+	}
+	return lines
+}
 
 var wanted = os.Getenv(callVariable)
 
@@ -52,7 +73,7 @@ func (c *call) serve(open func() core.Manager) {
 	if !inspect.ValidName(v.Name) || inspect.IsOwn(v.Name) {
 		v.Name = "engine"
 	}
-	serveIfWorker(v)
+	c.serveIfWorker(v)
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin) // until the parent has ended
 		endGroup(os.Getpid())
@@ -84,7 +105,7 @@ func (c *call) serve(open func() core.Manager) {
 		text.Reset()
 		text.WriteString("NO VERDICT: " + exit.Reason(err))
 	}
-	_ = os.WriteFile(report, []byte(strings.TrimSpace(text.String()+"\n"+notes.String())), 0o666) // or else the parent fails
+	_ = os.WriteFile(report, []byte(strings.TrimSpace(strings.TrimSpace(text.String())+"\n"+notes.String())), 0o666) // or else the parent fails
 	flushLog()
 	os.Exit(exit.Code(err))
 }
@@ -96,15 +117,16 @@ func (s size) check(_ *call, v variants.Variant, w io.Writer, _ func(string)) er
 		Variants: []variants.Variant{v}, Suite: func(variants.Variant) bool { return true }, Workers: []int{2, 8},
 		ScaleWorkers: check.StoreWorkers, Pressure: []bool{false, true}, Seed: 1, Counts: &s.Counts,
 		Output: check.Output{Out: &found, Dir: os.Getenv(artifactsVariable), Self: "xbench"},
+		Failed: func(_, _, unwritten string) { tell(foundFile, found.String()+unwritten) }, Progress: progress,
 	})
 	if r == nil {
 		return err
 	} else if err = exit.Join(r.Err, err); err == nil {
-		fmt.Fprint(w, r.Verdict, "\n\n", &found, r.Table)
+		fmt.Fprint(w, wrapped(r.Verdict), "\n", &found, r.Table)
 		return nil
 	}
-	fmt.Fprintf(w, "%s%s repeats the check; with -artifacts, it keeps any saved files\n%s",
-		&found, os.Getenv(rerunVariable), r.Verdict)
+	fmt.Fprintf(w, "%s%s repeats the check; with -artifacts, it saves any failed recording\n%s",
+		&found, os.Getenv(rerunVariable), wrapped(r.Verdict))
 	return err
 }
 

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"xidlab/core"
 	"xidlab/harness/explore/search"
 	"xidlab/internal/sched"
 	"xidlab/variants"
@@ -22,7 +23,17 @@ import (
 // mostWorkers limits the processes of the model checker, since each repeats TestMain.
 const mostWorkers = 8
 
-func serveIfWorker(v variants.Variant) { search.Serve(os.Stdout, []variants.Variant{v}, nil) }
+// serveIfWorker ends the test at the next execution if the engine's code has failed it, as t.Error does.
+func (c *call) serveIfWorker(v variants.Variant) {
+	open := v.New
+	v.New = func() core.Manager {
+		if c.Failed() {
+			c.FailNow()
+		}
+		return open()
+	}
+	search.Serve(os.Stdout, []variants.Variant{v}, nil)
+}
 
 // explore writes the report of [Explore] to w.
 func (s size) explore(c *call, v variants.Variant, w io.Writer, note func(string)) error {
@@ -32,7 +43,8 @@ func (s size) explore(c *call, v variants.Variant, w io.Writer, note func(string
 		Variants: []variants.Variant{v}, Programs: search.Programs(), Deepen: true, Stalls: s == usual, Seed: 1,
 		Small: sched.Config{Seed: 1}, Large: sched.Config{Seed: 1, Strategy: sched.DFS, Bound: 2},
 		Budget: 10_000 * time.Hour, Executions: s.executions, Processes: min(runtime.GOMAXPROCS(0), mostWorkers),
-		Args: slices.DeleteFunc(arguments, isLog), Dir: c.kept(), Command: os.Getenv(rerunVariable), Test: true, Note: note,
+		Args: slices.DeleteFunc(arguments, isLog), Dir: c.kept(), Command: os.Getenv(rerunVariable), Test: true,
+		Note: note, Progress: progress,
 	})
 	if err != nil {
 		return err
@@ -43,7 +55,7 @@ func (s size) explore(c *call, v variants.Variant, w io.Writer, note func(string
 	if r.Err != nil { // the table of the searches has hundreds of lines
 		fmt.Fprint(w, r.Text)
 	}
-	fmt.Fprint(w, r.Verdict)
+	fmt.Fprint(w, wrapped(r.Verdict))
 	return r.Err
 }
 

@@ -3,7 +3,10 @@ package xidtest
 import (
 	"cmp"
 	"context"
+	"flag"
+	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"runtime/debug"
 	"slices"
@@ -64,18 +67,24 @@ func (c *call) delegate(ctx context.Context) {
 		c.Errorf("NO VERDICT: a test can call xidtest.%s only once: give each engine a subtest with t.Run", c.command)
 		return
 	}
-	var report string
+	var report, artifacts string
+	if keep := flag.Lookup("test.artifacts"); keep != nil && keep.Value.String() == "true" { // or else they would be removed
+		artifacts = c.ArtifactDir()
+	}
+	temp := c.TempDir()
+	stop := c.showProgress(filepath.Join(temp, reportName+progressFile))
 	self, err := os.Executable()
 	if c.command == exploreCall {
-		report, err = c.rebuild(ctx)
+		report, err = c.rebuild(ctx, temp)
 	} else if err == nil {
-		report, err = c.start(ctx, self, artifactsVariable+"="+c.ArtifactDir())
+		report, err = c.start(ctx, self, temp, artifactsVariable+"="+artifacts)
 	}
-	switch {
+	switch stop(); {
 	case err == nil:
 		c.Log(report)
 	case ctx.Err() != nil:
-		c.Error("NO VERDICT: the -timeout of go test was nearly over: raise it, do less with -short, " +
+		found, _ := os.ReadFile(filepath.Join(temp, reportName+foundFile))
+		c.Error(string(found) + "NO VERDICT: the -timeout of go test was nearly over: raise it, do less with -short, " +
 			"or turn off any wait in the engine's commits")
 	case report != "":
 		c.Error("\n" + report)
@@ -84,8 +93,28 @@ func (c *call) delegate(ctx context.Context) {
 	}
 }
 
+var progressEvery = 10 * time.Second
+
+// showProgress logs what the child has written to a file, under -v and until stop returns.
+func (c *call) showProgress(file string) (stop func()) {
+	ctx, cancel := context.WithCancel(c.Context())
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		for began := time.Now(); testing.Verbose(); {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(progressEvery):
+			}
+			text, _ := os.ReadFile(file) // it is missing until the child runs
+			fmt.Fprintf(c.Output(), "%v: %s\n", time.Since(began).Round(time.Second), cmp.Or(string(text), "building and starting"))
+		}
+	})
+	return func() { cancel(); wg.Wait() }
+}
+
 // rebuild runs the child with the model checker's instrumentation.
-func (c *call) rebuild(ctx context.Context) (report string, err error) {
+func (c *call) rebuild(ctx context.Context, temp string) (report string, err error) {
 	_, tags := builtWith()
 	m, err := build.Open(ctx, folder, "sim,"+tags, environment...)
 	if err != nil {
@@ -99,7 +128,7 @@ func (c *call) rebuild(ctx context.Context) (report string, err error) {
 	if err != nil {
 		return "", err
 	}
-	return c.start(ctx, exe)
+	return c.start(ctx, exe, temp)
 }
 
 // pattern selects the test for -run.

@@ -18,14 +18,15 @@ import (
 	"xidlab/internal/stack"
 )
 
-// start runs exe as the child. It returns no report if that process has given no verdict.
-func (c *call) start(ctx context.Context, exe string, variables ...string) (report string, err error) {
-	temp := c.TempDir()
-	file, log := filepath.Join(temp, "report"), filepath.Join(temp, "log")
+const reportName = "report"
+
+// start runs exe as the child, with the temporary folder temp. It returns no report if that process has given no verdict.
+func (c *call) start(ctx context.Context, exe, temp string, variables ...string) (report string, err error) {
+	file, log := filepath.Join(temp, reportName), filepath.Join(temp, "log")
 	cmd := exec.CommandContext(ctx, exe, childArguments("-test.run="+c.pattern(), logFlag+log)...)
 	cmd.Dir, cmd.WaitDelay, cmd.SysProcAttr = folder, time.Second, ownGroup()
 	cmd.Env = slices.Concat(environment, variables, []string{callVariable + "=" + c.String(), "TMPDIR=" + temp,
-		reportVariable + "=" + file, rerunVariable + "=" + c.rerun(),
+		"GOTMPDIR=" + temp, reportVariable + "=" + file, rerunVariable + "=" + c.rerun(),
 		"GORACE=" + os.Getenv("GORACE") + " halt_on_error=1"})
 	if _, err := cmd.StdinPipe(); err != nil { // the child ends if this process does
 		return "", err
@@ -39,9 +40,10 @@ func (c *call) start(ctx context.Context, exe string, variables ...string) (repo
 	text, unreached := os.ReadFile(file)
 	output := strings.TrimSpace(format.Printable(stack.Condensed(printed)))
 	excerpt := strings.Join(format.Shorten(strings.Split(output, "\n"), 60, ""), "\n")
+	found, _ := os.ReadFile(file + foundFile) // it exists only after a failure
 	switch {
 	case cmd.ProcessState.ExitCode() == exit.Race:
-		return checkerFrames.ReplaceAllString(output, "") + "\nFAIL: the race detector found a data race", err
+		return string(found) + checkerFrames.ReplaceAllString(output, "") + "\nFAIL: the race detector found a data race", err
 	case len(text) > 0 && cmd.ProcessState.Success():
 		return string(text), nil
 	case len(text) > 0:
@@ -51,7 +53,7 @@ func (c *call) start(ctx context.Context, exe string, variables ...string) (repo
 			"twice at once, also with the tag sim, and give subtests fixed names. That process printed:\n" + excerpt)
 	}
 	err = fmt.Errorf("FAIL: the engine ended the process or failed the test (%v)", cmd.ProcessState)
-	return excerpt + "\n" + err.Error(), err
+	return string(found) + excerpt + "\n" + err.Error(), err
 }
 
 // checkerFrames matches the hundreds of frames in a report of the race detector that are not the engine's.
@@ -59,11 +61,12 @@ var checkerFrames = regexp.MustCompile(
 	`(?m)^  (xidlab/(cli|core|harness|internal)/|(reflect|runtime|testing)\.).*\n {6}.*\n`)
 
 // childArguments returns those of this process, and then more flags. The user's own flags stay as they were typed.
-// Those of package testing get their defaults again, except for two.
+// Those of package testing get their defaults again, except for two. The default of -fuzztime is no valid value, and
+// that flag does nothing without -fuzz.
 func childArguments(more ...string) []string {
 	var reset []string
 	flag.Visit(func(f *flag.Flag) {
-		if strings.HasPrefix(f.Name, "test.") && f.Name != "test.short" && f.Name != "test.timeout" {
+		if strings.HasPrefix(f.Name, "test.") && !slices.Contains([]string{"short", "timeout", "fuzztime"}, f.Name[len("test."):]) {
 			reset = append(reset, "-"+f.Name+"="+f.DefValue)
 		}
 	})

@@ -15,7 +15,6 @@ import (
 	"strings"
 
 	"xidlab/internal/gotool"
-	"xidlab/internal/revision"
 
 	// Generated code imports these, so go mod tidy and go mod vendor must keep them.
 	_ "xidlab/sim/sync"
@@ -37,18 +36,19 @@ type Module struct {
 	modFlags      []string // see Complete
 	env           []string // see leaveCache
 	temp          string
-	cache         string // keeps the copies of libraries, so that they are compiled only once; or ""
+	inUse         *os.File // see makeTemp
+	cache         string   // keeps the copies of libraries, so that they are compiled only once; or ""
 }
 
 // Open returns the module that contains dir. Its builds use the given additional build tags and environment
 // variables. The caller must close the module.
 func Open(ctx context.Context, dir, tags string, variables ...string) (*Module, error) {
 	m := &Module{Dir: dir, env: variables}
-	out, err := m.run(ctx, "env", "GOMOD", "GOWORK", "GOFLAGS")
+	out, err := m.run(ctx, "env", "GOMOD", "GOWORK", "GOFLAGS", "GOTMPDIR")
 	if err != nil {
 		return nil, err
 	}
-	env := strings.Split(out+"\n\n", "\n")
+	env := strings.Split(out+"\n\n\n", "\n")
 	m.goMod, m.goWork, m.goFlags = env[0], env[1], gotool.ParseFlags(env[2]).WithTags(tags)
 	m.userTags = gotool.ParseFlags(env[2]).Last("tags")
 	if m.goMod == "" || m.goMod == os.DevNull && !m.inWorkspace() {
@@ -57,14 +57,11 @@ func Open(ctx context.Context, dir, tags string, variables ...string) (*Module, 
 	if m.goFlags.Last("overlay") != "" {
 		return nil, errors.New("GOFLAGS has -overlay, which would conflict with the overlay of xbench: remove it")
 	}
-	if m.temp, err = os.MkdirTemp("", revision.BuildFolder); err != nil {
-		return nil, fmt.Errorf("%w: %w; set TMPDIR to a writable folder", ErrEnvironment, err)
+	if err := m.makeTemp(cmp.Or(env[3], os.TempDir())); err != nil {
+		return nil, fmt.Errorf("%w: %w; set TMPDIR to a writable folder, and GOTMPDIR too if it is set", ErrEnvironment, err)
 	}
 	return m, nil
 }
-
-// Close removes the temporary files of the module's builds.
-func (m *Module) Close() error { return os.RemoveAll(m.temp) }
 
 func (m *Module) inWorkspace() bool { return m.goWork != "" && m.goWork != "off" }
 

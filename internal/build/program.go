@@ -104,6 +104,9 @@ func (m *Module) link(ctx context.Context, main string, files map[string][]byte)
 	verb, args := "build", []string{"-overlay=" + overlay, "-o", exe, main}
 	if main == instrument.Tests {
 		verb, args = "test", append(args[:3], "-c", "-vet=off")
+		if m.goFlags.Last("gcflags") == "" { // the tested package compiles in half of the time
+			args = append(args, "-gcflags=-l -dwarf=false")
+		}
 	}
 	if m.goFlags.Last("ldflags") == "" {
 		args = slices.Insert(args, 0, "-ldflags=-w") // links faster
