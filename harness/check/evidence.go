@@ -40,7 +40,7 @@ func (s *subject) checked() evidence.Checked {
 		Outlasted: r.Outlasted, Undecided: r.Undecided, RecordingSeconds: r.Recording.Seconds(),
 		JudgingSeconds: r.Judging.Seconds(), MemoryBytes: r.Memory, Left: r.Left, Idle: r.Idle(), Notes: r.Notes,
 		Lacks: s.lacks, Workers: s.scaled.Workers, Readers: s.scaled.Readers, ReaderAge: s.scaled.Age,
-		Ages: evidence.Ages(s.scaled.Ages),
+		Ages: s.scaled.Ages,
 	}
 	if s.scaled.Warning != "" {
 		c.Notes = append(c.Notes, name+": "+s.scaled.Warning)

@@ -44,15 +44,16 @@ func TestOldWriterIsToldInItsCalls(t *testing.T) {
 
 func TestVerdictHasTheLowestOfEachAge(t *testing.T) {
 	cfg := counted(t, variants.All[:3]...)
-	ages, n := []scale.Ages{{Writer: 7, Abort: 20}, {Writer: 5, Pin: 30, Commit: 40}, {Writer: 6, Abort: 21}}, 0
+	ages, n := []evidence.Ages{{Writer: 7, Abort: 20}, {Writer: 5, Pin: 30, Commit: 40}, {Writer: 6, Abort: 21}}, 0
+	ages[0].Crowds[2], ages[1].Crowds[2] = evidence.Crowd{Readers: 3, Age: 9}, evidence.Crowd{Readers: 4, Writers: 1, Age: 8}
 	cfg.steps = steps{recordsOnce, func(context.Context, scale.Config) scale.Result {
 		n++
 		return scale.Result{Workers: 2, Readers: 2, Age: 9, Ages: ages[n%3]}
 	}}
 	r, _ := cfg.run(t, exit.OK)
 	testtext.Contains(t, r.Verdict,
-		"a reader 9 commits old, nor with a writer 5, an abort 20, a pin 30 and an unfinished commit 40 transactions old")
-	if got := r.Evidence.Subjects[0].Ages; got != evidence.Ages(ages[1]) {
+		"a reader (9), a writer (5), an abort (20), a pin (30), an unfinished commit (40), 3 readers with 1 writer (8). ")
+	if got := r.Evidence.Subjects[0].Ages; got != ages[1] {
 		t.Errorf("the evidence has the ages %+v", got)
 	}
 }
@@ -69,7 +70,7 @@ func TestScaleCheckInVerdicts(t *testing.T) {
 		found.Age++
 		return found
 	}
-	cfg.says(t, exit.OK, "nor with 256 workers, 7 open readers and a reader 1 commits old. WARNING for rwmutex: no room")
+	cfg.says(t, exit.OK, "nor with 256 workers and 7 young readers", "a reader (1). WARNING for rwmutex: no room")
 	found.Violation = "with some workers: wrong\n  in mine.go"
 	without := cfg
 	without.ScaleWorkers = 0

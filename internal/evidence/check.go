@@ -3,6 +3,8 @@ package evidence
 import (
 	"errors"
 	"fmt"
+
+	"xidlab/internal/format"
 )
 
 // Check is the result of xbench check, which records and checks histories of real threads.
@@ -91,4 +93,20 @@ type Ages struct {
 	Abort  int `json:"abort,omitempty"`
 	Pin    int `json:"pin,omitempty"`
 	Commit int `json:"commit,omitempty"` // that has not finished
+
+	Crowds [3]Crowd `json:"crowds,omitzero"`
+}
+
+// A Crowd is the readers and the open writers that have grown old together. It is zero if it did not run.
+type Crowd struct {
+	Readers int `json:"readers"`
+	Writers int `json:"writers"`
+	Age     int `json:"age"` // in transactions after the last of them has begun
+}
+
+func (c Crowd) String() string {
+	if c.Writers == 0 {
+		return format.Plural(c.Readers, "reader")
+	}
+	return format.Plural(c.Readers, "reader") + " with " + format.Plural(c.Writers, "writer")
 }

@@ -3,6 +3,8 @@ package evidence
 import (
 	"cmp"
 	"fmt"
+	"slices"
+	"strings"
 
 	"xidlab/internal/format"
 )
@@ -10,29 +12,32 @@ import (
 // Reach continues "no violation" with how far the scale check went. Each figure is the lowest of the variants to which
 // it applies. The result is "" unless all have had that check.
 func Reach(checks []Checked) string {
-	var least [7]int
-	for _, c := range checks {
-		if c.Workers == 0 {
-			return ""
-		}
-		a := c.Ages
-		for i, n := range [...]int{c.Workers, c.Readers, c.ReaderAge, a.Writer, a.Abort, a.Pin, a.Commit} {
-			least[i] = cmp.Or(min(least[i], n), least[i], n)
-		}
-	}
-	if len(checks) == 0 {
+	if len(checks) == 0 || slices.ContainsFunc(checks, func(c Checked) bool { return c.Workers == 0 }) {
 		return ""
 	}
-	text := fmt.Sprintf(", nor with %d workers, %d open readers and a reader %s commits old",
-		least[0], least[1], format.Compact(least[2]))
+	least := func(of func(Checked) int) (n int) {
+		for _, c := range checks {
+			n = cmp.Or(min(n, of(c)), n, of(c))
+		}
+		return n
+	}
 	var ages []string
-	for i, what := range []string{"a writer ", "an abort ", "a pin ", "an unfinished commit "} {
-		if least[3+i] > 0 {
-			ages = append(ages, what+format.Compact(least[3+i]))
+	add := func(what string, age int) {
+		if age > 0 {
+			ages = append(ages, fmt.Sprintf("%s (%s)", what, format.Compact(age)))
 		}
 	}
-	if len(ages) > 0 {
-		text += ", nor with " + format.List(ages, "and") + " transactions old"
+	for i, what := range []string{"a reader", "a writer", "an abort", "a pin", "an unfinished commit"} {
+		add(what, least(func(c Checked) int {
+			return [...]int{c.ReaderAge, c.Ages.Writer, c.Ages.Abort, c.Ages.Pin, c.Ages.Commit}[i]
+		}))
 	}
-	return text
+	for i := range len(Ages{}.Crowds) {
+		size := Crowd{Readers: least(func(c Checked) int { return c.Ages.Crowds[i].Readers }),
+			Writers: least(func(c Checked) int { return c.Ages.Crowds[i].Writers })}
+		add(size.String(), least(func(c Checked) int { return c.Ages.Crowds[i].Age }))
+	}
+	return fmt.Sprintf(", nor with %d workers and %d young readers, nor beside any one of these (age in transactions): %s",
+		least(func(c Checked) int { return c.Workers }), least(func(c Checked) int { return c.Readers }),
+		strings.Join(ages, ", "))
 }

@@ -62,7 +62,7 @@ func TestScaleCheckInVerdicts(t *testing.T) {
 		inv.says(t, quick+flags, exit.OK, want)
 	}
 	inv.says(t, run+"ycsb-c/rows=1k/workers=300 -details", exit.OK, "WARNING: no room.",
-		"nor with 300 workers, 7 open readers and a reader 3 commits old, nor with a writer 5 and a pin 30")
+		"nor with 300 workers and 7 young readers", "a reader (3), a writer (5), a pin (30)")
 	for _, blocked := range []bool{false, true} {
 		dir := fmt.Sprint(blocked)
 		inv.Check = finds(e, check.Outcome{Violation: "wrong", Blocked: blocked})

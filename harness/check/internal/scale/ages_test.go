@@ -2,6 +2,7 @@ package scale
 
 import (
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -39,6 +40,7 @@ type forgetful struct {
 type view struct {
 	xmin, xmax uint64
 	active     map[uint64]bool
+	crowded    bool
 }
 
 func newForgetful(bug string) *forgetful {
@@ -55,10 +57,15 @@ func (e *forgetful) loses(bug string, x uint64) bool { return e.bug == bug && x+
 func (e *forgetful) Begin() (txn, xid uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for e.bug == "back-pressure" && e.oldest("-")+window < e.next ||
+	for e.bug == "back-pressure" && e.horizon()+window < e.next ||
 		e.bug == "blocks" && e.next > window && len(e.active) > 1 || e.blocked {
 		e.blocked = e.bug == "blocks"
 		e.ended.Wait()
+	}
+	if e.bug == "table" && len(e.active) > leastRoom {
+		panic("no slot")
+	} else if e.bug == "Goexit" && e.oldest("-")+window < e.next {
+		runtime.Goexit()
 	}
 	xid, e.next = e.next, e.next+1
 	if e.active[xid] = true; e.bug == "ring of writers" {
@@ -85,6 +92,7 @@ func (e *forgetful) Commit(x uint64) {
 func (e *forgetful) Abort(x uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	e.ended.Broadcast()
 	delete(e.active, x)
 	e.aborted[x], e.aborts = !e.loses("late abort", x), append(e.aborts, x)
 	switch {
@@ -116,8 +124,12 @@ func (e *forgetful) oldest(bug string) uint64 {
 func (e *forgetful) Snapshot() *view {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	v := &view{e.oldest("-"), e.next, maps.Clone(e.active)}
+	v := &view{xmin: e.oldest("-"), xmax: e.next, active: maps.Clone(e.active)}
+	if e.bug == "short list" && len(v.active) > window {
+		delete(v.active, slices.Sorted(maps.Keys(v.active))[window])
+	}
 	e.views[v] = true
+	v.crowded = len(e.views) > 3 && len(e.active) > 3 && len(e.active) < 8
 	return v
 }
 
@@ -125,6 +137,7 @@ func (e *forgetful) Release(v *view) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	delete(e.views, v)
+	e.ended.Broadcast()
 }
 
 func (e *forgetful) Sees(v *view, x uint64) bool {
@@ -133,6 +146,8 @@ func (e *forgetful) Sees(v *view, x uint64) bool {
 	switch e.lookups++; {
 	case e.bug == "narrow counter" && (v.xmax-x)%(2*window) >= window && x < v.xmax:
 		return false
+	case v.crowded && e.bug == "second old reader" && v.xmax+window < e.next && x == v.xmax-1:
+		return true
 	case e.bug == "narrow offsets" && x >= v.xmin+window && x < v.xmax && !e.aborted[x]:
 		return true
 	case e.late[x] > 0 && e.late[x]+window < e.next, v.active[x] && !e.active[x] && !e.aborted[x] &&
@@ -142,13 +157,18 @@ func (e *forgetful) Sees(v *view, x uint64) bool {
 	return x < v.xmax && !v.active[x] && !e.aborted[x]
 }
 
-func (e *forgetful) Horizon() uint64 {
-	e.mu.Lock()
-	defer e.mu.Unlock()
+func (e *forgetful) horizon() uint64 {
 	low := e.oldest("horizon skips a writer")
 	for v := range e.views {
 		low = min(low, v.xmin)
 	}
+	return low
+}
+
+func (e *forgetful) Horizon() uint64 {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	low := e.horizon()
 	if e.bug == "horizon trims aborts" {
 		maps.DeleteFunc(e.aborted, func(x uint64, _ bool) bool { return e.loses(e.bug, x) })
 	}
@@ -188,6 +208,9 @@ func TestForgetfulEngines(t *testing.T) {
 			"Begin() = xid 5; Begin() = xid 651!; " + read + "651) = true!"},
 		{"horizon trims aborts", reader, calllog.HidesAborted, ""},
 		{"queue of aborts", abort, calllog.HidesAborted, ""},
+		{"short list", "beside 64 readers with 1800 writers", calllog.SeesOnlyCalled, ""},
+		{"second old reader", "beside 4 readers with 4 writers", calllog.SeesOnlyCalled, ""},
+		{"Goexit", writer, calllog.Returns, ""},
 	} {
 		got := ages(t, func() core.Manager { return newForgetful(c.bug).manager() })
 		f := got.Failure
@@ -206,7 +229,7 @@ func TestRingsOfOutcomesOfAnySize(t *testing.T) {
 			e := newForgetful(bug)
 			e.ring = ring
 			cfg := Config{New: e.manager, Commits: 2 * window, Patience: time.Hour, Heap: func() int64 { return 0 }}
-			p, found := perform(t.Context(), cfg, oldAborts.run)
+			p, found := perform(t.Context(), cfg, oldAborts)
 			if found.kind != unsafe || p.age.Load() > int64(ring)+checkEvery {
 				t.Errorf("%s in a ring of %d: %+v after %d transactions", bug, ring, found, p.age.Load())
 			}
@@ -216,14 +239,17 @@ func TestRingsOfOutcomesOfAnySize(t *testing.T) {
 
 func ages(t *testing.T, open func() core.Manager) Result { return check(t, open, 2, 3*window) }
 
-func TestWaitForAnOldWriterIsNoDeadlock(t *testing.T) {
-	for bug, want := range map[string]kind{"back-pressure": nothing, "blocks": stuck} {
+func TestHeldBackCallIsNoDeadlock(t *testing.T) {
+	for i, body := range []func(*phase){oldReader, oldWriters, crowd{4, 4, false}.run, oldWriters} {
 		synctest.Test(t, func(t *testing.T) {
-			e := newForgetful(bug)
-			cfg := Config{New: e.manager, Budget: time.Hour, Patience: time.Minute, Heap: func() int64 { return 0 }}
-			p, found := perform(t.Context(), cfg, oldWriters.run)
+			e, want := newForgetful("back-pressure"), nothing
+			if i == 3 {
+				e.bug, want = "blocks", stuck
+			}
+			cfg := Config{New: e.manager, Commits: 2 * window, Patience: time.Minute, Heap: func() int64 { return 0 }}
+			p, found := perform(t.Context(), cfg, body)
 			if age := p.age.Load(); found.kind != want || age < window-16 || age > window {
-				t.Errorf("%s: %+v after %d transactions", bug, found, age)
+				t.Errorf("phase %d: %+v after %d transactions", i, found, age)
 			}
 			e.mu.Lock()
 			defer e.mu.Unlock()
@@ -276,13 +302,13 @@ func TestFailureHasTheAgesBetweenItsCalls(t *testing.T) {
 // The ages that a check reaches in its time depend on how little it does beside the short transactions.
 func TestFewLookupsForEachTransaction(t *testing.T) {
 	const commits = 1 << 14
-	for _, a := range []ageing{oldReader, oldWriters, oldAborts} {
+	for i, body := range []func(*phase){oldReader, oldWriters, oldAborts} {
 		e, heaps := newForgetful(""), 0
 		cfg := Config{New: e.manager, Commits: commits, Patience: time.Hour, Heap: func() int64 { heaps++; return 0 }}
-		_, found := perform(t.Context(), cfg, a.run)
-		most := map[bool]uint64{false: commits, true: 2 * commits}[a.writers] + 16
+		_, found := perform(t.Context(), cfg, body)
+		most := map[bool]uint64{false: commits, true: 2 * commits}[i == 1] + 16
 		if found.kind != nothing || e.lookups > int(e.next) || e.next > most || len(e.views) > 0 || heaps > 4 {
-			t.Errorf("%+v: %+v, %d lookups, %d xids, %d heap readings", a, found, e.lookups, e.next, heaps)
+			t.Errorf("phase %d: %+v, %d lookups, %d xids, %d heap readings", i, found, e.lookups, e.next, heaps)
 		}
 	}
 }
@@ -291,7 +317,7 @@ func TestFewLookupsForEachTransaction(t *testing.T) {
 func TestWritersEndAfterALimitedTime(t *testing.T) {
 	e := newForgetful("")
 	cfg := Config{New: e.manager, Commits: mostAfterwards + 1000, Patience: time.Hour, Heap: func() int64 { return 0 }}
-	p, _ := perform(t.Context(), cfg, oldWriters.run)
+	p, _ := perform(t.Context(), cfg, oldWriters)
 	afterwards := int(e.next) - cfg.Commits
 	if p.age.Load() != int64(cfg.Commits) || afterwards/100 != mostAfterwards/100 {
 		t.Errorf("the age is %d, and %d transactions follow", p.age.Load(), afterwards)
@@ -400,4 +426,11 @@ func TestRefusedRoundAddsNoAge(t *testing.T) {
 			t.Errorf("%+v at the age %d", found, p.age.Load())
 		}
 	})
+}
+
+func TestRefusedCrowdIsHalved(t *testing.T) {
+	got := ages(t, func() core.Manager { return newForgetful("table").manager() })
+	if c := got.Ages.Crowds[1]; got.Violation != "" || c.Writers < leastRoom/3 || !strings.Contains(got.Warning, "(no slot)") {
+		t.Errorf("%+v", got)
+	}
 }

@@ -2,20 +2,22 @@
 // too long to check, so each reader checks its own answers; see reader.
 //
 // Each phase of the check has a new manager. In the first, many workers read and commit at once. Each later one ages
-// something that the manager must remember: a guard, the snapshot of a transaction, a writer, an abort, a pin or an
-// unfinished commit.
+// something that the manager must remember: a guard, the snapshot of a transaction, a writer, an abort, a pin, an
+// unfinished commit, or a crowd of readers and writers.
 package scale
 
 import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"xidlab/core"
 	"xidlab/internal/calllog"
+	"xidlab/internal/evidence"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/stack"
 )
@@ -24,7 +26,7 @@ import (
 type Config struct {
 	New      func() core.Manager
 	Workers  int           // at least 2; a manager's MaxOpen lowers it
-	Budget   time.Duration // the workers and the old reader get half each; the other ages add up to a half
+	Budget   time.Duration // the workers, the old reader and the crowds share it; the other ages add up to a half
 	Commits  int           // if positive, each phase ends after so many commits; it then ignores the time if Budget is 0
 	Patience time.Duration // after this time without progress, the manager counts as blocked
 	Heap     func() int64  // returns the live heap in bytes
@@ -34,7 +36,7 @@ type Config struct {
 type Result struct {
 	Workers, Readers int // the most sessions and guards that were open at once
 	Age              int // the commits that the oldest reader has outlasted
-	Ages             Ages
+	Ages             evidence.Ages
 
 	Violation string // its first line has the cause; "" if there is none
 	Where     string // the phase of the violation, such as "with 256 workers"
@@ -47,72 +49,129 @@ type Result struct {
 	Warning string // why there were fewer workers, if the manager has a limit that it does not declare
 }
 
-// Ages count the later transactions that each thing has outlasted. They are 0 if the manager has no such thing.
-type Ages struct{ Writer, Abort, Pin, Commit int }
-
 // A manager may have fixed tables of these sizes, and cannot declare them. It may refuse a further session or guard.
-const leastSessions, leastGuards = 16, 100
+// A design with only sessions and no MaxOpen needs leastRoom of both.
+const leastSessions, leastGuards, leastRoom = 16, 100, 1100
 
 // Run returns early if ctx ends. The goroutines of a manager that blocks cannot be ended, and stay behind.
-func Run(ctx context.Context, cfg Config) (r Result) {
-	if limit := lifecycle.Ask(cfg.New, core.MaxOpen); limit > 1 {
-		cfg.Workers = min(cfg.Workers, limit)
+func Run(ctx context.Context, cfg Config) Result {
+	c := &run{Config: cfg, ctx: ctx}
+	if p := c.workers(); c.goesOn() { // or else p may have no manager
+		c.ages(p)
 	}
-	cfg.Budget /= 2
-	p, found := perform(ctx, cfg, (*phase).manyWorkers)
-	for found.kind == noRoom {
-		r.Warning = cmp.Or(r.Warning, fmt.Sprintf("it has no room for %d workers (%s)", cfg.Workers, found.text))
-		cfg.Workers /= 2
-		p, found = perform(ctx, cfg, (*phase).manyWorkers)
+	if f := c.found; f.kind != nothing {
+		c.Violation, c.Blocked = c.Where+": "+f.text+f.frames, f.kind == stuck
+		c.Failure = cmp.Or(f.inEngine, &calllog.Failure{Promise: calllog.Returns, Text: f.text + f.frames})
 	}
-	r.Workers, r.Readers = int(p.sessions.peak.Load()), int(p.guards.peak.Load())
-	where := fmt.Sprintf("with %d workers", r.Workers)
-	// A failure of the workers lists no calls, so an engine goes on until one goroutine shows a failure too.
-	untold := found.kind == unsafe && p.engine != nil
-	// age runs a further phase, which gets one of so many parts of the first phase's time.
-	age := func(body func(*phase), parts time.Duration, reached *int, after string) {
-		if own := cfg; (found.kind < unsafe || untold) && ctx.Err() == nil {
-			own.Budget /= parts
-			p, later := perform(ctx, own, body)
-			if *reached = int(p.age.Load()); later.kind == noRoom {
-				r.Warning = cmp.Or(r.Warning,
-					fmt.Sprintf("it has no room for over %d commits (%s)", *reached, later.text))
-			} else if later.kind > found.kind || later.kind == unsafe && later.inEngine != nil {
-				found, where, untold = later, fmt.Sprintf(after, *reached), false
-			}
+	return c.Result
+}
+
+// A run is the phases of one check.
+type run struct {
+	Config
+	Result
+	ctx    context.Context
+	found  finding // the gravest
+	untold bool    // it lists no calls, so an engine goes on until one goroutine shows a failure too
+}
+
+func (c *run) goesOn() bool { return (c.found.kind < unsafe || c.untold) && c.ctx.Err() == nil }
+
+// perform gives a phase a share of the budget.
+func (c *run) perform(body func(*phase), share float64) (*phase, finding) {
+	cfg := c.Config
+	cfg.Budget = time.Duration(share * float64(cfg.Budget))
+	return perform(c.ctx, cfg, body)
+}
+
+// note takes the finding of a phase. size says what the manager may have had no room for.
+func (c *run) note(f finding, size, where string) {
+	if f.kind == noRoom {
+		c.Warning = cmp.Or(c.Warning, fmt.Sprintf("it has no room for %s (%s)", size, f.text))
+	} else if f.kind > c.found.kind || f.kind == unsafe && f.inEngine != nil {
+		c.found, c.Where, c.untold = f, where, false
+	}
+}
+
+// workers halves their number until the manager has room for them.
+func (c *run) workers() *phase {
+	if limit := lifecycle.Ask(c.New, core.MaxOpen); limit > 1 {
+		c.Config.Workers = min(c.Config.Workers, limit)
+	}
+	for ; ; c.Config.Workers /= 2 {
+		p, f := c.perform((*phase).manyWorkers, 0.375)
+		c.Result.Workers, c.Readers = int(p.sessions.peak.Load()), int(p.guards.peak.Load())
+		c.note(f, fmt.Sprint(c.Config.Workers, " workers"), fmt.Sprintf("with %d workers", c.Result.Workers))
+		if f.kind != noRoom {
+			c.untold = f.kind == unsafe && p.engine != nil
+			return p
 		}
 	}
-	if (found.kind < unsafe || untold) && ctx.Err() == nil { // or else p may have no manager
-		_, only := core.AsSessionsOnly(p.manager)
-		_, pins := p.manager.(core.Pinner)
-		parts := time.Duration(3) // the old writers need two
-		if pins = pins && !only && p.horizon != nil; pins {
-			parts++
-		}
-		if p.hasOwners() {
-			parts++
-			age(oldOwner.run, parts, new(int), "after the snapshot of a transaction was open for %d commits")
-		}
-		age(oldReader.run, 1, &r.Age, "after a reader was open for %d commits")
-		if p.engine.HasXids() && p.room >= 4 || p.engine == nil && p.room >= 5 { // the limit may count sessions
-			age(oldWriters.run, parts, &r.Ages.Writer, "after a writer was open for %d transactions")
-		}
-		if !only || p.engine != nil && p.engine.KeepsAborts {
-			age(oldAborts.run, parts, &r.Ages.Abort, "after %d transactions without a vacuum")
-		}
-		if pins {
-			age(oldPin.run, parts, &r.Ages.Pin, "after an xid was pinned for %d transactions")
-		}
-		if p.room >= 4 && p.stamps.Load() && !untold {
-			age((*phase).unfinishedCommits, 4, &r.Ages.Commit, "after a commit was unfinished during %d later ones")
-		}
+}
+
+// ages runs the phases that apply to the manager of p.
+func (c *run) ages(p *phase) {
+	_, only := core.AsSessionsOnly(p.manager)
+	_, pins := p.manager.(core.Pinner)
+	writers := p.engine.HasXids() && p.room >= 4 || p.engine == nil && p.room >= 5 // the limit may count sessions
+	parts := 3.0                                                                   // the old writers need two
+	if pins = pins && !only && p.horizon != nil; pins {
+		parts++
 	}
-	if found.kind != nothing {
-		r.Violation, r.Blocked = where+": "+found.text+found.frames, found.kind == stuck
-		asItIs := &calllog.Failure{Promise: calllog.Returns, Text: found.text + found.frames}
-		r.Where, r.Failure = where, cmp.Or(found.inEngine, asItIs)
+	if p.hasOwners() {
+		parts++
+		c.age(oldOwner, 0.5/parts, "after the snapshot of a transaction was open for %d commits")
 	}
-	return r
+	c.Age = c.age(oldReader, 0.375, "after a reader was open for %d commits")
+	if writers {
+		c.Ages.Writer = c.age(oldWriters, 0.5/parts, "after a writer was open for %d transactions")
+	}
+	if !only || p.engine != nil && p.engine.KeepsAborts {
+		c.Ages.Abort = c.age(oldAborts, 0.5/parts, "after %d transactions without a vacuum")
+	}
+	if pins {
+		c.Ages.Pin = c.age(oldPin, 0.5/parts, "after an xid was pinned for %d transactions")
+	}
+	if p.room >= 4 && p.stamps.Load() && !c.untold {
+		c.Ages.Commit = c.age((*phase).unfinishedCommits, 0.125, "after a commit was unfinished during %d later ones")
+	}
+	room := p.room - 3 // for the sessions of every ageing
+	if p.room == 1 {
+		room = math.MaxInt
+	}
+	for i, size := range crowds {
+		if !writers && size.readersEndFirst {
+			continue
+		} else if !writers {
+			size.writers = 0
+		}
+		c.Ages.Crowds[i] = c.crowd(size.within(cmp.Or(c.Commits, math.MaxInt), room))
+	}
+}
+
+// age returns the age that a phase has reached.
+func (c *run) age(body func(*phase), share float64, after string) int {
+	if !c.goesOn() {
+		return 0
+	}
+	p, f := c.perform(body, share)
+	age := int(p.age.Load())
+	c.note(f, fmt.Sprintf("over %d commits", age), fmt.Sprintf(after, age))
+	return age
+}
+
+// crowd halves the size until the manager lets it grow old. A full table may refuse a member, or hold it back.
+func (c *run) crowd(size crowd) evidence.Crowd {
+	for size.readers >= 2 && c.goesOn() {
+		p, f := c.perform(size.run, 0.25/float64(len(crowds)))
+		ran := evidence.Crowd{Readers: int(p.crowdReaders.Load()), Writers: int(p.crowdWriters.Load()), Age: int(p.age.Load())}
+		c.note(f, "over "+ran.String(), fmt.Sprintf("after %d transactions beside %v", ran.Age, ran))
+		if f.kind != noRoom && ran.Age > 0 {
+			return ran
+		}
+		size = size.within(math.MaxInt, (ran.Readers+ran.Writers)/2)
+	}
+	return evidence.Crowd{}
 }
 
 // A finding ends a phase.
@@ -143,6 +202,7 @@ type phase struct {
 	unlimited bool            // the conformance suite requires room for hundreds of its sessions and guards
 	room      int             // for open transactions
 	ordered   bool            // few threads make calls, so that a failure can list those that matter
+	watchdog  *watchdog       // of an ageing
 	oldWriter *version        // or nil
 	pruned    core.Xid        // the manager may have forgotten the aborts below it
 
@@ -155,12 +215,13 @@ type phase struct {
 	highestHorizon   maximum
 	highestMark      maximum
 
-	sessions, guards gauge
-	age              atomic.Int64
+	sessions, guards                gauge
+	age, crowdReaders, crowdWriters atomic.Int64
 
 	stop  atomic.Bool
 	found atomic.Pointer[finding] // the first
 	end   context.CancelFunc      // ends the wait for the phase, since a panic may have left a lock held
+	ended <-chan struct{}
 }
 
 // perform runs a phase on a new manager. The phase's goroutines descend from one that ends with it, so a later
@@ -175,6 +236,7 @@ func perform(ctx context.Context, cfg Config, body func(*phase)) (*phase, findin
 
 func (p *phase) supervise(ctx context.Context, body func(*phase)) {
 	ctx, p.end = context.WithCancel(ctx)
+	p.ended = ctx.Done()
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -229,7 +291,7 @@ func (p *phase) fail(text string, inEngine *calllog.Failure) {
 
 // catch is deferred by each goroutine.
 func (p *phase) catch() {
-	if cause := stack.Recovered(recover()); cause != nil {
+	if cause := stack.Recovered(recover()); cause != nil && cause != (heldBack{}) {
 		p.report(finding{kind: unsafe, text: fmt.Sprint("panic: ", cause), frames: stack.Current().Own().Lines()})
 	}
 }
@@ -265,7 +327,9 @@ func (p *phase) acquire(g *gauge, room int64, call func()) {
 		if p.unlimited || g.mostAsked.Load() <= room {
 			return
 		}
-		if cause := recover(); cause != nil {
+		if cause := recover(); cause == (heldBack{}) {
+			panic(cause)
+		} else if cause != nil {
 			p.report(finding{kind: noRoom, text: fmt.Sprint(cause)})
 			panic(cause)
 		}

@@ -15,6 +15,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/timestamp"
 	"xidlab/internal/calllog"
+	"xidlab/internal/evidence"
 	"xidlab/internal/horizon"
 	"xidlab/internal/test/enginetest"
 	"xidlab/variants"
@@ -26,6 +27,7 @@ import (
 // A mutant describes the bug of a pipeline. The zero value has none.
 type mutant struct {
 	ring, maxAge             uint64 // the commit slots; the commits after which the horizon passes a reader
+	counted                  int    // it forgets any further readers
 	listed, table, limit     int    // the readers that ListReaders returns; those that fit; the result of MaxOpen
 	early, hasty, ahead      bool   // it publishes before apply; Commit returns too soon; readers see the next commit
 	lags, declares, offByOne bool
@@ -81,15 +83,18 @@ func (e *pipeline) StartRead() uint64 {
 	if e.ahead && ts == inARow && e.next == inARow && len(e.readers) == 0 { // only the old reader
 		ts++
 	}
-	e.readers = append(e.readers, ts)
+	if e.counted == 0 || len(e.readers) < e.counted {
+		e.readers = append(e.readers, ts)
+	}
 	return ts
 }
 
 func (e *pipeline) EndRead(ts uint64) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	i := slices.Index(e.readers, ts)
-	e.readers = slices.Delete(e.readers, i, i+1)
+	if i := slices.Index(e.readers, ts); i >= 0 {
+		e.readers = slices.Delete(e.readers, i, i+1)
+	}
 }
 
 func (e *pipeline) Discardable() uint64 {
@@ -128,7 +133,7 @@ func TestCorrectManagersReachTheFullSize(t *testing.T) {
 			return struct{ core.Manager }{commitcache.With(commitcache.Options{Entries: 4})}
 		}},
 	})
-	ages := map[string]Ages{
+	ages := map[string]evidence.Ages{
 		"osic": {Writer: 1500}, "hekaton": {Writer: 1500, Commit: 2048}, "pipeline": {Commit: 2048},
 		"large ring": {Commit: 254}, "lagging": {Commit: 2048}, "one writer": {},
 		"no guards": {Writer: 1500, Abort: 1500},
@@ -140,10 +145,17 @@ func TestCorrectManagersReachTheFullSize(t *testing.T) {
 			t.Logf("%s reaches %+v; add that to ages, because its design decides which phases apply", v.Name, got.Ages)
 			want = got.Ages
 		} else if !ok {
-			want = Ages{Writer: 1500, Abort: 1500}
+			want = evidence.Ages{Writer: 1500, Abort: 1500}
 			if _, pins := v.New().(core.Pinner); pins {
 				want.Pin = 1500
 			}
+		}
+		want.Crowds = [3]evidence.Crowd{{Readers: 4, Age: 1500}, {}, {Readers: min(core.MaxOpen(v.New())-3, 1500), Age: 1500}}
+		if want.Writer > 0 {
+			want.Crowds[0].Writers, want.Crowds[2].Writers = 4, 1500
+			want.Crowds[1] = evidence.Crowd{Readers: 64, Writers: 1500, Age: 1500}
+		} else if v.Name == "one writer" {
+			want.Crowds[2].Readers = 1500
 		}
 		if got != (Result{Workers: 256, Readers: 256, Age: 1500, Ages: want}) {
 			t.Errorf("%s: %+v", v.Name, got)
@@ -202,7 +214,7 @@ func TestUnprotectedSnapshotOfATransaction(t *testing.T) {
 	}
 	cfg := Config{Commits: 100, Patience: time.Hour, Heap: func() int64 { return 0 }}
 	cfg.New = func() core.Manager { return disowning{rwmutex.New()} }
-	if _, found := perform(t.Context(), cfg, oldOwner.run); !strings.Contains(found.text, horizon.Owner) {
+	if _, found := perform(t.Context(), cfg, oldOwner); !strings.Contains(found.text, horizon.Owner) {
 		t.Errorf("beside an old snapshot: %+v", found)
 	}
 }
@@ -219,7 +231,7 @@ func TestMutantsWithPlainCalls(t *testing.T) {
 	}
 	cfg := Config{Commits: 100, Patience: time.Hour, Heap: func() int64 { return 0 }}
 	cfg.New = func() core.Manager { return wrongVacuum{Manager: epoch.New()} }
-	if _, found := perform(t.Context(), cfg, oldReader.run); !strings.Contains(found.text, "invisible to an open reader") {
+	if _, found := perform(t.Context(), cfg, oldReader); !strings.Contains(found.text, "invisible to an open reader") {
 		t.Errorf("beside an old reader: %+v", found)
 	}
 }
@@ -227,9 +239,10 @@ func TestMutantsWithPlainCalls(t *testing.T) {
 func TestLimits(t *testing.T) {
 	const warning = "it has no room for 256 workers (the table is full)"
 	for m, want := range map[mutant]Result{
-		{table: 20, limit: 20}: {Workers: 20, Readers: 20, Age: 10, Ages: Ages{Commit: 16}},
+		{table: 20, limit: 20}: {Workers: 20, Readers: 20, Age: 10, Ages: evidence.Ages{Commit: 16}},
 		{table: 100, limit: 1}: {Workers: 64, Readers: 64, Age: 10, Warning: warning},
 	} {
+		want.Ages.Crowds = [3]evidence.Crowd{{Readers: 4, Age: 10}, {}, {Readers: 10, Age: 10}}
 		if got := check(t, m.New, 256, 10); got != want {
 			t.Errorf("%+v: %+v", m, got)
 		}
@@ -243,7 +256,7 @@ func TestOldReaderEndsWhenTheHeapHasGrown(t *testing.T) {
 	readings := []int64{5 * mostGrowth, 0, mostGrowth, mostGrowth + 1}
 	heap := func() (n int64) { n, readings = readings[0], readings[1:]; return n }
 	cfg := Config{New: mutant{}.New, Budget: 24 * time.Hour, Patience: time.Hour, Heap: heap}
-	p, found := perform(t.Context(), cfg, oldReader.run)
+	p, found := perform(t.Context(), cfg, oldReader)
 	if found.kind != nothing || p.age.Load() != 3*heapEvery {
 		t.Errorf("%+v after %d commits", found, p.age.Load())
 	}
@@ -301,6 +314,7 @@ func TestFailuresHaveTheEnginesValues(t *testing.T) {
 		holds   func(f *calllog.Failure) bool
 	}{
 		{mutant{maxAge: 100}, 2, calllog.KeepsOpenReader, func(f *calllog.Failure) bool { return f.Got == f.Other+1 }},
+		{mutant{counted: 1024}, 2, calllog.ListsOpenReader, func(f *calllog.Failure) bool { return f.Other > 500 }},
 		{mutant{lags: true}, 2, calllog.ReachesLatest, func(f *calllog.Failure) bool { return f.Got == f.Other-1 }},
 		{mutant{ahead: true}, 2, calllog.SeesOnlyCalled, func(f *calllog.Failure) bool { return f.Got == 5 && f.Other == 5 }},
 		{mutant{hasty: true}, 256, calllog.SeesReturned, func(f *calllog.Failure) bool { return f.Got < f.Other }},

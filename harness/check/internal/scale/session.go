@@ -35,11 +35,17 @@ type session struct {
 
 func (p *phase) connect() *session {
 	s := &session{phase: p}
-	p.acquire(&p.sessions, leastSessions, func() {
+	open := func() core.Session {
 		if only, ok := core.AsSessionsOnly(p.manager); ok {
-			s.Session = only.Design.Open(s.writeBack)
+			return only.Design.Open(s.writeBack)
+		}
+		return core.Open(p.manager)
+	}
+	p.acquire(&p.sessions, leastSessions, func() {
+		if p.watchdog != nil {
+			s.Session = p.watchdog.watch(open)
 		} else {
-			s.Session = core.Open(p.manager)
+			s.Session = open()
 		}
 	})
 	return s

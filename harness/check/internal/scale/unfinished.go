@@ -15,7 +15,7 @@ const mostWaiting = 1 << 13
 // caller gives this phase only a part of its time.
 func (p *phase) unfinishedCommits() {
 	p.ordered = true
-	goroutines, grown := int64(max(p.Workers-2, 1)), p.watchHeap() // a manager's table of sessions has room for these
+	goroutines, grown := int64(max(p.Workers-2, 1)), p.watchHeap(mostGrowth) // a manager's table of sessions has room for these
 	if p.engine != nil {
 		goroutines = int64(min(p.room-2, mostWaiting))
 	}
