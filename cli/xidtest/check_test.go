@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"regexp"
 	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"xidlab/example/starter"
 	"xidlab/internal/test/enginetest"
@@ -43,10 +45,20 @@ func endingWith(end func()) func() ending {
 }
 
 // A crowded engine fails only in the scale check.
-type crowded struct{ *starter.Engine }
+type crowded struct {
+	*starter.Engine
+	crashes bool // and its horizon is wrong
+}
+
+func (c crowded) Horizon() uint64 {
+	return map[bool]uint64{false: c.Engine.Horizon(), true: 1 << 50}[c.crashes]
+}
 
 func (c crowded) Snapshot() starter.Snapshot {
 	if runtime.NumGoroutine() > 200 {
+		if c.crashes {
+			os.Exit(3)
+		}
 		panic("too many workers")
 	}
 	return c.Engine.Snapshot()
@@ -63,17 +75,23 @@ var fixtures = map[string]struct {
 }{
 	"pass": {func(t *testing.T) {
 		t.Chdir(os.TempDir())
+		progressEvery = time.Millisecond
 		t.Run("a (b|c)/d", func(t *testing.T) {
 			Check(t, func() misspelt { fmt.Print("noise"); return misspelt{starter.New()} })
 		})
 		t.Run("a", func(t *testing.T) { t.Log("other test") })
-	}, []string{`check_test.go:\d+: PASS: .* 256 workers.* 5000 commits old`,
+	}, []string{`check_test.go:\d+: PASS: .* 256 workers(?s:.*)a\s+reader\s+\(5000\)`, `\n +Not checked: `,
+		`s: (\d+ %: \w|building)`, `4096\s+readers\s+with\s+4096\s+writers`,
 		`has a method HorizonLag\(\)`, `\nPASS\n$`}},
 	"wrong": {func(t *testing.T) { Check(t, enginetest.Xids{Bug: enginetest.OldestActive}.New) },
 		[]string{`\n +FAIL: Horizon\(\) returned`, `go test \S+xidtest -run '\^TestFixture\$' .*-fixture wrong -- operand repeats`,
 			`\nFAIL\n$`}},
-	"crowded": {func(t *testing.T) { Check(t, func() crowded { return crowded{starter.New()} }) },
+	"crowded": {func(t *testing.T) { Check(t, func() crowded { return crowded{starter.New(), false} }) },
 		[]string{`too many workers`, `scale\s+check`, `\nFAIL\n$`}},
+	"hidden": {func(t *testing.T) { Check(t, func() crowded { return crowded{starter.New(), true} }) },
+		[]string{`FAIL: Horizon\(\) returned`, `FAIL: the engine ended the process .*exit status 3`}},
+	"fatal": {func(t *testing.T) { Check(t, endingWith(func() { t.Fatal("disk full") })) },
+		[]string{`disk full`, `as\s+t.Fatal\s+does`, `\nFAIL\n$`}},
 	"crash": {func(t *testing.T) { Check(t, endingWith(func() { go panic("lost"); select {} })) },
 		[]string{`panic: lost`, `FAIL: the engine ended the process`, `\nFAIL\n$`}},
 	"exit": {func(t *testing.T) { Check(t, endingWith(func() { os.Exit(0) })) },
@@ -112,13 +130,13 @@ func TestOutputOfFixtures(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cmd := exec.CommandContext(t.Context(), os.Args[0],
-				"-test.run", "^TestFixture$", "-test.v", "-test.short", "-fixture", name, "--", "operand")
+				"-test.run", "^TestFixture$", "-test.v", "-test.short", "-test.fuzztime", "1s", "-fixture", name, "--", "operand")
 			temp := t.TempDir()
-			cmd.Env = append(os.Environ(), "TMPDIR="+temp)
+			cmd.Env = append(os.Environ(), "TMPDIR="+temp, "GOTMPDIR="+temp)
 			out, _ := cmd.CombinedOutput()
 			testtext.Matches(t, string(out), f.want...)
-			if strings.Contains(string(out), "noise") || strings.Count(string(out), "FAIL: Horizon") > 1 {
-				t.Errorf("the output has the engine's prints, or a failure twice:\n%s", out)
+			if regexp.MustCompile(`noise|\.history`).Match(out) || strings.Count(string(out), "FAIL: Horizon") > 1 {
+				t.Errorf("the output has the engine's prints, a file, or a failure twice:\n%s", out)
 			}
 			if left, err := os.ReadDir(temp); len(left) > 0 || err != nil {
 				t.Errorf("temporary files are left: %v, %v", left, err)

@@ -1,6 +1,7 @@
 package xidtest
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
 	"testing"
@@ -47,6 +48,29 @@ func (stamper) Commit(apply func(uint64)) { apply(1) }
 type discarder struct{ stamper }
 
 func (*discarder) Discardable() uint64 { return 0 }
+
+// A lender's readers have handles.
+type lender struct{ *diary }
+
+func (l lender) StartRead() (ticket, uint64) {
+	l.note("Start")
+	return ticket{fmt.Sprint(len(l.calls))}, 0
+}
+func (l lender) EndRead(t ticket)        { l.note("End " + t.name) }
+func (lender) Commit(apply func(uint64)) { apply(1) }
+func (lender) Discardable() uint64       { return 0 }
+
+func TestEachSessionEndsItsOwnReader(t *testing.T) {
+	d := new(diary)
+	m := opened(t, lender{d})
+	first, second := core.Open(m), core.Open(m)
+	_, _ = first.Retain()
+	_, _ = second.Retain()
+	_ = first.Release()
+	if second.Close(); !slices.Equal(d.calls, []string{"Start", "Start", "End 1", "End 2"}) {
+		t.Error(d.calls)
+	}
+}
 
 func opened[E any](t *testing.T, engine E) core.Manager {
 	t.Helper()
@@ -101,6 +125,7 @@ func TestKindsOfEngines(t *testing.T) {
 		{opened(t, starter.New()), reflect.TypeFor[*starter.Engine](), calllog.Xids, true},
 		{opened(t, stamper{}), reflect.TypeFor[stamper](), calllog.Timestamps, false},
 		{opened(t, new(discarder)), reflect.TypeFor[*discarder](), calllog.Timestamps, true},
+		{opened(t, lender{}), reflect.TypeFor[lender](), calllog.Timestamps, true},
 	} {
 		if e := calllog.Of(c.m); e.Value.Type() != c.engine || e.Style != c.style || horizon.Absent(c.m) == c.vacuum {
 			t.Errorf("%v is seen as %v of style %d; no vacuum: %v",
@@ -122,12 +147,14 @@ type (
 	failingAbort struct{ *diary }
 	narrowStamp  struct{ stamper }
 	halfManager  struct{}
+	lostHandle   struct{ lender }
 )
 
 func (unreleased) Snapshot() ticket     { return ticket{} }
 func (narrowBound) Horizon() uint32     { return 0 }
 func (failingAbort) Abort(ticket) error { return nil }
 func (narrowStamp) Discardable() int    { return 0 }
+func (lostHandle) EndRead()             {}
 func (halfManager) PeekNext() core.Xid  { return 0 }
 
 func refusal[E any]() string {
@@ -144,6 +171,7 @@ func TestUnfitTypesGetARemedy(t *testing.T) {
 		refusal[narrowBound]():  `: change the method to Horizon\(\) uint64$`,
 		refusal[failingAbort](): `: change the method to Abort\(xidtest.ticket\)$`,
 		refusal[narrowStamp]():  `is not a timestamp.Engine: change the method to Discardable\(\) uint64$`,
+		refusal[lostHandle]():   `: change the method to EndRead\(xidtest.ticket\)$`,
 		refusal[halfManager]():  `is not a core.Manager: add the method Begin\(\) core.Xid; `,
 		refusal[int]():          `^int is not an xids.Engine: add the method Abort\(uint64\); `,
 		refusal[diary]():        `pointer receivers: return \*xidtest.diary$`,

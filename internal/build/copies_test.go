@@ -1,12 +1,14 @@
 package build
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
 
 	"golang.org/x/tools/go/packages"
 
+	"xidlab/internal/atomicfile"
 	"xidlab/internal/test/testfile"
 )
 
@@ -26,5 +28,23 @@ func TestALibraryIsCopiedOnceAndWhole(t *testing.T) {
 	library.Dir = filepath.Join(from, "absent")
 	if err := copyOnce(to, write); err != nil || testfile.Read(t, filepath.Join(to, "a.go")) != "first" {
 		t.Errorf("the earlier copy is not used: %v", err)
+	}
+}
+
+func TestOpenRemovesOnlyAbandonedFolders(t *testing.T) {
+	temp := t.TempDir()
+	open := func() *Module {
+		m, err := Open(t.Context(), ".", "", "GOTMPDIR="+temp)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(m.Close)
+		return m
+	}
+	busy, killed := open(), open()
+	locks := !errors.Is(atomicfile.TryLock(killed.inUse), errors.ErrUnsupported)
+	killed.inUse.Close()
+	if open(); filepath.Dir(busy.temp) != temp || !isDir(busy.temp) || isDir(killed.temp) == locks {
+		t.Errorf("%s exists: %v; %s exists: %v", busy.temp, isDir(busy.temp), killed.temp, isDir(killed.temp))
 	}
 }

@@ -41,7 +41,7 @@ func TestOptionsReachNew(t *testing.T) {
 				t.Errorf("%s: %q, %v", typed, got, err)
 			}
 		}
-		source := string(mainSource("cli", []Design{d}, nil))
+		source := string(mainSource("cli", []Design{d}))
 		calls := regexp.MustCompile(`p0\.New\((.*?)\)`).FindAllStringSubmatch(source, -1)
 		if !slices.EqualFunc(calls, want, func(call []string, arg string) bool { return call[1] == arg }) {
 			t.Errorf("New(%s): %s", parameters, source)

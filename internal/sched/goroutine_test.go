@@ -162,3 +162,18 @@ func TestTimerTraces(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyUsedVariablesAreRestored(t *testing.T) {
+	defer Control()()
+	var whole [2]int
+	part, unused := whole[1:], 0
+	for range 2 {
+		Global(&whole)
+		whole[1], unused = whole[1]+1, unused+1
+		Global(&part) // it saves a changed element
+		Reset()
+	}
+	if whole[1] != 0 || unused != 2 || len(globals.restores) != 3 {
+		t.Errorf("%v and %d, with %d copies", whole, unused, len(globals.restores))
+	}
+}

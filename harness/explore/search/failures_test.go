@@ -6,6 +6,7 @@ package search
 
 import (
 	"fmt"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -133,8 +134,14 @@ func TestSavedFailureIsThePrintedOne(t *testing.T) {
 		failures.Add(&j, o)
 		jobs, outcomes = append(jobs, j), append(outcomes, o)
 	}
+	other, o := explored("only-gap", enginetest.Options{Bug: enginetest.EarlyPublication}.New)
+	o.Violation.Kind, o.Violation.Cut = outcomes[0].Violation.Kind, true
+	failures.Add(&other, o)
 	var printed strings.Builder
 	failures.Print(&printed)
+	if files, _ := os.ReadDir(failures.Dir); len(files) != 4 || !strings.Contains(printed.String(), "\nalso      1 × StartRead") {
+		t.Errorf("two bugs leave %v, and print\n%s", files, &printed)
+	}
 	e := summarise(jobs, outcomes, "xbench explore")
 	failures.Tell(e)
 	told := slices.DeleteFunc(slices.Clone(e.Searches), func(s evidence.Search) bool { return s.Told == "" })

@@ -104,7 +104,7 @@ func TestGoTestInABusyPackage(t *testing.T) {
 	s.expect("cp go.mod before; mkfifo held; cat held & exec 3>held; "+test+" 3>&-; code=$?; exec 3>&-; wait; exit $code", 1,
 		`replay +go test example.com/mvcc/internal/engine -run \S+ -tags own,other -slots 3\n`,
 		`--- PASS: TestKinds/stamps_\(2\)`, `--- PASS: TestKinds/manager`, `--- FAIL: TestKinds/racy`,
-		`data race.*kinds_test\.go:\d+`, `PASS: no violation in \S+ executions.*whether the vacuum keeps`)
+		`data race.*kinds_test\.go:\d+`, `PASS: no violation in \S+ executions(?s:.*)whether\s+the\s+vacuum\s+keeps`)
 	s.expect("cmp go.mod before && find . -name '*.json' -o -name '*.html'", 0,
 		`^./internal/engine/testdata/xidtest/TestKinds/racy/engine-\S+\.json\n$`)
 }
@@ -180,10 +180,12 @@ func TestGoTestCachesNoPassOfOtherSettings(t *testing.T) {
 	t.Parallel()
 	s := starterModule(t, `"sync"`, `"sync"; "os"`, "{ return &Engine{", `{
 		if text, _ := os.ReadFile("settings"); len(text) > 0 || os.Getenv("BROKEN") != "" { panic("broken") }
+		if _, err := os.Stat("flag"); err == nil { panic("broken") }
 		return &Engine{`)
 	const test, age = "go test -short -run Engine ./engine", "find . -exec touch -t 202001010000 {} + && "
 	s.expect("touch engine/settings && "+age+test+" && "+test, 0, `\(cached\)`)
 	s.expect("BROKEN=1 "+test, 1, `New fails with "broken"`)
+	s.expect(age+test+" && touch engine/flag && "+age+"! "+test+" && rm engine/flag && "+age+test, 0, `New fails`)
 	s.expect("echo 1 >engine/settings && "+age+test, 1, `New fails with "broken"`)
 }
 
@@ -207,4 +209,56 @@ func TestGoTestWithVendorAndRace(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(s.dir, "vendor", "gonum.org")); err == nil {
 		t.Error("the test needs the plot library")
 	}
+}
+
+// handleEngine knows its readers by handles, and imports a library that has assembly and no go line.
+const handleEngine = `package engine
+
+import ("sync"; "old")
+
+type Engine struct { mu sync.Mutex; now uint64; Hook func() }
+type reader struct{ ended bool }
+
+func New() *Engine { return &Engine{Hook: func() {}} }
+func Unused() { old.Log() }
+func (e *Engine) StartRead() (*reader, uint64) { e.mu.Lock(); defer e.mu.Unlock(); return new(reader), e.now }
+func (e *Engine) EndRead(r *reader) { if e.Hook(); r.ended { panic("twice") }; r.ended = true }
+func (e *Engine) Commit(apply func(uint64)) { e.mu.Lock(); defer e.mu.Unlock(); e.now++; apply(e.now) }
+`
+
+const hookedTest = `package engine
+
+import ("testing"; "old"; "xidlab/cli/xidtest")
+
+func TestHooks(t *testing.T) {
+	run := func(name string, hook func(*testing.T)) {
+		t.Run(name, func(t *testing.T) { xidtest.Explore(t, func() *Engine { return &Engine{Hook: func() { hook(t) }} }) })
+	}
+	run("unused", func(*testing.T) {})
+	run("log", func(*testing.T) { old.Log() })
+	run("fatal", func(t *testing.T) { t.Fatal("lost") })
+	run("error", func(t *testing.T) { t.Error("disk full") })
+	run("used", func(*testing.T) { old.Count() })
+}
+`
+
+func TestGoTestBesideAnOldLibrary(t *testing.T) {
+	testsize.Compiles(t)
+	atRoot(t)
+	t.Parallel()
+	s := exampleModule(t)
+	s.write("engine/engine.go", handleEngine)
+	s.write("engine/engine_test.go", hookedTest)
+	s.write("../old/go.mod", "module old\n")
+	s.write("../old/old.s", "")
+	s.write("../old/old.go", "package old\nimport \"os\"\nvar n int\nfunc fast()\nfunc Count() int { return n }\n"+
+		"func Log() { go func() { os.Remove(\"\") }() }\n")
+	out := s.expect("go mod edit -require=old@v0.0.0 -replace=old=../old && go test -short -v ./engine", 1,
+		`NO VERDICT: old/old.go:6: os.Remove .*; your call in engine_test.go:10 leads there: avoid`,
+		`testing.Fatal: lost(?s:.*)replay`, `has failed the test(?s:.*)disk\s+full`,
+		`--- PASS: TestHooks/unused`, `--- FAIL: TestHooks/error`, `--- PASS: TestHooks/used`)
+	if unused, rest, _ := strings.Cut(out, "TestHooks/log"); strings.Contains(unused, "assembly") || !strings.Contains(rest, "assembly") {
+		t.Errorf("only a verdict that has run the library must name its assembly:\n%s", out)
+	}
+	s.expect("go tool xbench explore -with ./engine -variant engine -program only-guard", 0, `PASS`)
 }

@@ -12,6 +12,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/instrument/testdata/promoted"
+	"xidlab/variants/rwmutex"
 )
 
 // served starts serve in New, and lets each thread call.
@@ -252,6 +253,23 @@ func genericOperands() {
 	assert(<-c == callersLine()-1)
 }
 
+// An impatient manager fails a commit after a timeout, with an error or by skipping it.
+type impatient struct {
+	core.Manager
+	err error
+}
+
+func (m impatient) open() core.Manager { return impatient{rwmutex.New(), m.err} }
+
+func (m impatient) Commit(x core.Xid) error {
+	select {
+	case <-time.After(time.Minute):
+		return m.err
+	default:
+		return m.Manager.Commit(x)
+	}
+}
+
 var sharedHash maphash.Hash
 
 type mailbox struct{ requests chan chan int }
@@ -272,11 +290,13 @@ func Concurrent() map[string]func() core.Manager {
 		"cloned Hash":    beside(func(*manager) { sharedHash.Clone() }, func(*manager) { sharedHash.Reset() }), // data race: .*maphash.Hash
 		"context":        once(contexts),                                                                       // incomplete
 		"timer":          once(timers),                                                                         // incomplete
+		"failed call":    impatient{err: context.DeadlineExceeded}.open,                                        // incomplete
+		"skipped call":   impatient{}.open,                                                                     // not linearizable
 		"ticker":         served(everyMinute(raise), raise),                                                    // incomplete
 		"busy goroutine": served(func(m *manager) { poll(m, func(time.Duration) {}) }, func(*manager) {}),      // no verdict: .*managers.go.*Gosched
-		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                                // data race: C writes m.n \(concurrency.go:29\).*@(?s).*C is the goroutine.*send to channel requests +concurrency.go:36 via .*C \(goroutine\).*concurrency.go:36 via @
+		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                                // data race: C writes m.n \(concurrency.go:30\).*@(?s).*C is the goroutine.*send to channel requests +concurrency.go:37 via .*C \(goroutine\).*concurrency.go:37 via @
 		"ticker's field": served(everyMinute(func(m *manager) { m.n++ }), raise),                               // data race: .*@
-		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                       // deadlock: A waits to receive from the channel made at concurrency.go:35, .*concurrency.go:37
+		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                       // deadlock: A waits to receive from the channel made at concurrency.go:36, .*concurrency.go:38
 		"second close":   served(func(*manager) {}, func(m *manager) { close(m.requests) }),                    // panic.*close of closed channel(?s).*@
 	}
 }
