@@ -190,9 +190,17 @@ type finding struct {
 
 // search returns the first finding, or nil.
 func (e *explorer) search(ctx context.Context, cfg Config) (found *finding) {
+	judged := map[uint64]bool{} // a depth-first search repeats many orders of the dependent accesses
 	e.stats = sched.Explore(ctx, cfg, e.c.start, func(x *sched.Execution) bool {
 		if e.first == nil {
 			e.first = x.Schedule()
+		}
+		if cfg.Strategy == sched.DFS && x.Failure() == nil && len(judged) < maxJudges {
+			trace := x.Trace()
+			if judged[trace] {
+				return true
+			}
+			judged[trace] = true
 		}
 		found = e.examine(x)
 		return found == nil && ctx.Err() == nil // to judge a long program may take as long as all else
