@@ -2,6 +2,7 @@ package sched
 
 import (
 	"maps"
+	"math"
 	"reflect"
 	"slices"
 	"strings"
@@ -166,7 +167,8 @@ func TestTimerTraces(t *testing.T) {
 func TestOnlyUsedVariablesAreRestored(t *testing.T) {
 	defer Control()()
 	var whole [2]int
-	part, unused := whole[1:], 0
+	part, unused, mapped := whole[1:], 0, (*[math.MaxInt>>20 | 1<<28]byte)(nil)
+	Unscheduled(mapped) // it must not allocate such an array
 	for range 2 {
 		Global(&whole)
 		whole[1], unused = whole[1]+1, unused+1

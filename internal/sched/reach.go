@@ -28,7 +28,8 @@ var opaque = []string{"embed", "expvar", "internal", "log", "os", "reflect", "re
 
 func isOpaque(t reflect.Type) bool {
 	root, _, _ := strings.Cut(t.PkgPath(), "/")
-	return slices.Contains(opaque, root) || t == reflect.TypeFor[strings.Replacer]() || t == reflect.TypeFor[object]()
+	mapped := t.Kind() == reflect.Array && t.Size() >= 1<<28 // such a type stands for memory of any length
+	return mapped || slices.Contains(opaque, root) || t == reflect.TypeFor[strings.Replacer]() || t == reflect.TypeFor[object]()
 }
 
 func (w *walker) first(r reference) bool {
@@ -46,7 +47,7 @@ func (w *walker) walk(v reflect.Value, field string) {
 	}
 	if k := v.Kind(); k == reflect.Pointer || k == reflect.Slice || k == reflect.Map {
 		r := reference{typ: v.Type()}
-		if w.zeros && !scheduledTypes[r] && w.first(r) {
+		if w.zeros && !scheduledTypes[r] && !isOpaque(r.typ.Elem()) && w.first(r) {
 			w.walk(reflect.Zero(r.typ.Elem()), field)
 		}
 		if r.address = v.UnsafePointer(); k == reflect.Slice {
@@ -72,6 +73,9 @@ func (w *walker) walk(v reflect.Value, field string) {
 			w.walk(reflect.NewAt(f.Type, value.Addr().UnsafePointer()).Elem(), v.Type().String()+"."+f.Name)
 		}
 	case reflect.Array, reflect.Slice:
+		if v.Type().Elem().Kind() <= reflect.Complex128 { // numbers lead nowhere, and may be mapped beyond a file's end
+			return
+		}
 		for i := range v.Len() {
 			if e := v.Index(i); i == 0 || !e.IsZero() {
 				w.walk(e, field)
