@@ -106,6 +106,7 @@ func (c *call) serve(open func() core.Manager) {
 		text.WriteString("NO VERDICT: " + exit.Reason(err))
 	}
 	_ = os.WriteFile(report, []byte(strings.TrimSpace(strings.TrimSpace(text.String())+"\n"+notes.String())), 0o666) // or else the parent fails
+	tell(foundFile, "")
 	flushLog()
 	os.Exit(exit.Code(err))
 }

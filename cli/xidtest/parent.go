@@ -79,15 +79,15 @@ func (c *call) delegate(ctx context.Context) {
 	} else if err == nil {
 		report, err = c.start(ctx, self, temp, artifactsVariable+"="+artifacts)
 	}
+	found, _ := os.ReadFile(filepath.Join(temp, reportName+foundFile)) // the child empties it after its report
 	switch stop(); {
 	case err == nil:
 		c.Log(report)
 	case ctx.Err() != nil:
-		found, _ := os.ReadFile(filepath.Join(temp, reportName+foundFile))
 		c.Error(string(found) + "NO VERDICT: the -timeout of go test was nearly over: raise it, do less with -short, " +
 			"or turn off any wait in the engine's commits")
 	case report != "":
-		c.Error("\n" + report)
+		c.Error("\n" + string(found) + report)
 	default:
 		c.Error("NO VERDICT:", err)
 	}

@@ -40,10 +40,9 @@ func (c *call) start(ctx context.Context, exe, temp string, variables ...string)
 	text, unreached := os.ReadFile(file)
 	output := strings.TrimSpace(format.Printable(stack.Condensed(printed)))
 	excerpt := strings.Join(format.Shorten(strings.Split(output, "\n"), 60, ""), "\n")
-	found, _ := os.ReadFile(file + foundFile) // it exists only after a failure
 	switch {
 	case cmd.ProcessState.ExitCode() == exit.Race:
-		return string(found) + checkerFrames.ReplaceAllString(output, "") + "\nFAIL: the race detector found a data race", err
+		return checkerFrames.ReplaceAllString(output, "") + "\nFAIL: the race detector found a data race", err
 	case len(text) > 0 && cmd.ProcessState.Success():
 		return string(text), nil
 	case len(text) > 0:
@@ -53,7 +52,7 @@ func (c *call) start(ctx context.Context, exe, temp string, variables ...string)
 			"twice at once, also with the tag sim, and give subtests fixed names. That process printed:\n" + excerpt)
 	}
 	err = fmt.Errorf("FAIL: the engine ended the process or failed the test (%v)", cmd.ProcessState)
-	return string(found) + excerpt + "\n" + err.Error(), err
+	return excerpt + "\n" + err.Error(), err
 }
 
 // checkerFrames matches the hundreds of frames in a report of the race detector that are not the engine's.

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -121,10 +122,12 @@ func (r *rewriter) name(e ast.Expr, id *ast.Ident) string {
 	return hookName + "." + strings.Repeat("\n", strings.Count(r.source(e), "\n")) + s.hook
 }
 
-// fatal wraps the text of a function or method value, if id names one of package log or testing that ends the run.
+var failsTheRun = regexp.MustCompile(`^(log\.Fatal|testing\.Fatal|testing\.Error)`).MatchString
+
+// fatal wraps the text of a function or method value, if id names one of package log or testing that fails the run.
 func (r *rewriter) fatal(text string, id *ast.Ident) string {
 	f, ok := r.info.Uses[id].(*types.Func)
-	if !ok || r.Target != ModelChecker || !strings.HasPrefix(id.Name, "Fatal") || !within(f.Pkg().Path(), "log", "testing") {
+	if !ok || r.Target != ModelChecker || f.Pkg() == nil || !failsTheRun(f.Pkg().Path()+"."+id.Name) {
 		return text
 	}
 	return hookName + ".Fatal(" + text + `, "` + f.Pkg().Name() + "." + id.Name + `")`

@@ -15,7 +15,7 @@
 //   - Functions of slices and sort count as reading the whole slice.
 //   - An execution that the search breaks off ends its goroutines without Close.
 //   - A library older than Go 1.22 gets a new loop variable in each iteration, which hides bugs in
-//     their capture.
+//     their capture, and breaks code that relies on one variable.
 //   - A value receiver that an embedded field promotes is copied without a check.
 //   - Where Go leaves the order open, a variable may be read before a call that the compiler would
 //     run first: v := m.set[f()] uses the old map if f replaces it.

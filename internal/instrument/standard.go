@@ -59,7 +59,7 @@ func modelled(obj types.Object) substitute {
 		"context.Cause", "context.WithCancel", "context.WithCancelCause", "context.WithDeadline",
 		"context.WithDeadlineCause", "context.WithTimeout", "context.WithTimeoutCause",
 		"time.Now", "time.Since", "time.Until", "time.After", "time.AfterFunc", "time.Tick",
-		"time.NewTimer", "time.NewTicker", "time.Timer", "time.Ticker", "os.Exit":
+		"time.NewTimer", "time.NewTicker", "time.Timer", "time.Ticker", "os.Exit", "runtime.Goexit":
 		return substitute{hook: obj.Name()}
 	}
 	return substitute{}
@@ -67,6 +67,7 @@ func modelled(obj types.Object) substitute {
 
 // diagnostics are for logs and metrics. If an answer depends on one, executions do not repeat.
 var diagnostics = strings.Fields(`runtime.NumGoroutine runtime.ReadMemStats runtime.Callers runtime.Stack debug.Stack
+	runtime.CallersFrames runtime.Next runtime.FuncForPC runtime.Name runtime.FileLine
 	pprof.Do pprof.Labels pprof.SetGoroutineLabels pprof.WithLabels`)
 
 var reportsToTest = regexp.MustCompile(`^(Error|Fail|Fatal|Helper|Log|Name)`).MatchString
@@ -76,7 +77,7 @@ var reportsToTest = regexp.MustCompile(`^(Error|Fail|Fatal|Helper|Log|Name)`).Ma
 func controllable(obj types.Object, user origin) bool {
 	path, name := obj.Pkg().Path(), obj.Pkg().Name()+"."+obj.Name()
 	return within(path, "context", "expvar", "hash/maphash", "sync", "time") || slices.Contains(diagnostics, name) ||
-		path == "testing" && reportsToTest(obj.Name()) || user == downloaded && (name == "os.Exit" || path == "reflect" && !usesChannel(obj))
+		name == "runtime.Goexit" || path == "testing" && reportsToTest(obj.Name()) || user == downloaded && (name == "os.Exit" || path == "reflect" && !usesChannel(obj))
 }
 
 func usesChannel(obj types.Object) bool {

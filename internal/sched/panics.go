@@ -38,10 +38,11 @@ func failureOf(p any, when string) *Failure {
 		f.Kind, f.Text = Breached, string(p)
 	default:
 		s := stack.Current()
-		if at, _ := s.Innermost(); at.In("internal/sched", "harness/explore", "internal/follow") && !mayBeProvoked(p) {
+		if at, own := s.Innermost(); at.In("internal/sched", "harness/explore", "internal/follow") && !mayBeProvoked(p) {
 			f.Kind, f.Text = Uncontrolled, fmt.Sprintf("%s%v, in %v", OwnFault, p, at)
 		} else {
 			_, accident := p.(runtime.Error)
+			accident = accident || !own && len(s.Own()) > 0 // an adapter objects to a call from the engine
 			f.Text, f.GaveUp = fmt.Sprint(p, when, s.Own().Lines()), TimedOut() && (!accident || controlled.fatal != "")
 		}
 	}
@@ -71,6 +72,15 @@ type misuseError string
 
 func (e misuseError) Error() string { return string(e) }
 func (misuseError) RuntimeError()   {}
+
+// Goexit stands for [runtime.Goexit]. A call of the manager must return, so there it is [Fatal].
+func Goexit() {
+	if inBackground() {
+		Refuse(Where() + " calls runtime.Goexit, which the model checker cannot control")
+	}
+	Fatal("the call has ended its goroutine with runtime.Goexit")
+	runtime.Goexit()
+}
 
 // Misuse panics as the standard library does. Unlike the program's own panic, no timeout excuses it.
 func Misuse(text string) { panic(misuseError(text)) }

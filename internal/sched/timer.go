@@ -214,7 +214,7 @@ func awaitThreads() *Execution {
 }
 
 func (l *logicalTime) expireEarly() {
-	awaitThreads()
+	x := awaitThreads()
 	transact("timer expires", l.anyTimer)
 	choices := len(l.armed)
 	if len(l.prompt()) < choices { // some execution must have no timeout, because that excuses a panic
@@ -223,6 +223,8 @@ func (l *logicalTime) expireEarly() {
 	if i := Choose(choices); i < len(l.armed) {
 		l.timedOut = l.armed[i].timeout
 		l.armed[i].expire()
+	} else if running.Load() == x && x.detailed {
+		x.details[len(x.details)-1].text = "no timer expires"
 	}
 }
 

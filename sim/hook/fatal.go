@@ -35,3 +35,6 @@ func Exit(code int) {
 	sched.Fatal(fmt.Sprintf("os.Exit(%d)", code))
 	os.Exit(code)
 }
+
+// Goexit replaces runtime.Goexit.
+func Goexit() { sched.Goexit() }

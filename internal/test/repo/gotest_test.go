@@ -216,19 +216,19 @@ const handleEngine = `package engine
 
 import ("sync"; "old")
 
-type Engine struct { mu sync.Mutex; now uint64; Hook func() }
+type Engine struct { mu sync.Mutex; now uint64; Hook func(); Late func(apply func(uint64)) }
 type reader struct{ ended bool }
 
 func New() *Engine { return &Engine{Hook: func() {}} }
 func Unused() { old.Log() }
 func (e *Engine) StartRead() (*reader, uint64) { e.mu.Lock(); defer e.mu.Unlock(); return new(reader), e.now }
 func (e *Engine) EndRead(r *reader) { if e.Hook(); r.ended { panic("twice") }; r.ended = true }
-func (e *Engine) Commit(apply func(uint64)) { e.mu.Lock(); defer e.mu.Unlock(); e.now++; apply(e.now) }
+func (e *Engine) Commit(apply func(uint64)) { e.mu.Lock(); defer e.mu.Unlock(); e.now++; apply(e.now); if e.Late != nil { e.Late(apply) } }
 `
 
 const hookedTest = `package engine
 
-import ("testing"; "old"; "xidlab/cli/xidtest")
+import ("testing"; "time"; "old"; "xidlab/cli/xidtest")
 
 func TestHooks(t *testing.T) {
 	run := func(name string, hook func(*testing.T)) {
@@ -237,8 +237,13 @@ func TestHooks(t *testing.T) {
 	run("unused", func(*testing.T) {})
 	run("log", func(*testing.T) { old.Log() })
 	run("fatal", func(t *testing.T) { t.Fatal("lost") })
-	run("error", func(t *testing.T) { t.Error("disk full") })
+	run("error", func(t *testing.T) { interface{ Error(...any) }(t).Error("disk full") })
 	run("used", func(*testing.T) { old.Count() })
+	run("watchdog", func(t *testing.T) { select { case <-time.After(time.Hour): t.Error("late"); default: } })
+	t.Run("twice", func(t *testing.T) {
+		late := func(apply func(uint64)) { select { case <-time.After(time.Hour): apply(1); default: } }
+		xidtest.Explore(t, func() *Engine { return &Engine{Hook: func() {}, Late: late} })
+	})
 }
 `
 
@@ -256,7 +261,8 @@ func TestGoTestBesideAnOldLibrary(t *testing.T) {
 	out := s.expect("go mod edit -require=old@v0.0.0 -replace=old=../old && go test -short -v ./engine", 1,
 		`NO VERDICT: old/old.go:6: os.Remove .*; your call in engine_test.go:10 leads there: avoid`,
 		`testing.Fatal: lost(?s:.*)replay`, `has failed the test(?s:.*)disk\s+full`,
-		`--- PASS: TestHooks/unused`, `--- FAIL: TestHooks/error`, `--- PASS: TestHooks/used`)
+		`--- PASS: TestHooks/unused`, `--- FAIL: TestHooks/error`, `--- PASS: TestHooks/used`,
+		`--- PASS: TestHooks/watchdog`, `called apply a second time`)
 	if unused, rest, _ := strings.Cut(out, "TestHooks/log"); strings.Contains(unused, "assembly") || !strings.Contains(rest, "assembly") {
 		t.Errorf("only a verdict that has run the library must name its assembly:\n%s", out)
 	}

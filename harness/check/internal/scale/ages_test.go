@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -432,5 +433,46 @@ func TestRefusedCrowdIsHalved(t *testing.T) {
 	got := ages(t, func() core.Manager { return newForgetful("table").manager() })
 	if c := got.Ages.Crowds[1]; got.Violation != "" || c.Writers < leastRoom/3 || !strings.Contains(got.Warning, "(no slot)") {
 		t.Errorf("%+v", got)
+	}
+}
+
+// A pressed manager holds a transaction back while its last horizon is too old.
+type pressed struct {
+	*rwmutex.Manager
+	horizon *atomic.Uint64
+}
+
+func (m pressed) Begin() core.Xid {
+	for uint64(m.PeekNext()) > m.horizon.Load()+window {
+		time.Sleep(time.Millisecond)
+	}
+	return m.Manager.Begin()
+}
+
+func (m pressed) OldestRequired() (core.Xid, bool) {
+	h, held := m.Manager.OldestRequired()
+	m.horizon.Store(uint64(h))
+	return h, held
+}
+
+func TestWatchdogUnpinsAndVacuums(t *testing.T) {
+	for _, body := range []func(*phase){oldPin, oldAborts} {
+		synctest.Test(t, func(t *testing.T) {
+			m := pressed{rwmutex.New(), new(atomic.Uint64)}
+			defer m.horizon.Store(1 << 40) // ends a call that is still held
+			cfg := Config{New: func() core.Manager { return m }, Commits: 2 * window, Patience: 3 * time.Second}
+			cfg.Heap = func() int64 { return 0 }
+			if p, found := perform(t.Context(), cfg, body); found.kind != nothing || p.age.Load() > window+checkEvery {
+				t.Errorf("%+v after %d transactions", found, p.age.Load())
+			}
+		})
+	}
+}
+
+func TestCrowdOfReadersAgesByCommits(t *testing.T) {
+	cfg := Config{New: mutant{}.New, Commits: window, Patience: time.Hour, Heap: func() int64 { return 0 }}
+	p, _ := perform(t.Context(), cfg, crowd{readers: 4}.run)
+	if commits := p.engine.Value.Interface().(*pipeline).visible; commits < window {
+		t.Errorf("the age is %d after %d commits", p.age.Load(), commits)
 	}
 }

@@ -34,7 +34,10 @@ type openWriter struct {
 }
 
 func (c crowd) run(p *phase) {
-	a := p.startAgeing(ageing{abortEvery: 8})
+	a := p.startAgeing(ageing{})
+	if c.writers > 0 { // or else an abort may not reach the engine, and would not age anything
+		a.abortEvery = 8
+	}
 	readers, writers := c.gather(a)
 	a.startReaders()
 	a.atDoubling = func() {

@@ -165,7 +165,7 @@ func (c *run) crowd(size crowd) evidence.Crowd {
 	for size.readers >= 2 && c.goesOn() {
 		p, f := c.perform(size.run, 0.25/float64(len(crowds)))
 		ran := evidence.Crowd{Readers: int(p.crowdReaders.Load()), Writers: int(p.crowdWriters.Load()), Age: int(p.age.Load())}
-		c.note(f, "over "+ran.String(), fmt.Sprintf("after %d transactions beside %v", ran.Age, ran))
+		c.note(f, "over "+ran.String(), fmt.Sprintf("beside %v at the age %d", ran, ran.Age))
 		if f.kind != noRoom && ran.Age > 0 {
 			return ran
 		}

@@ -292,6 +292,7 @@ func Concurrent() map[string]func() core.Manager {
 		"timer":          once(timers),                                                                         // incomplete
 		"failed call":    impatient{err: context.DeadlineExceeded}.open,                                        // incomplete
 		"skipped call":   impatient{}.open,                                                                     // not linearizable
+		"Goexit":         once(func() { runtime.Goexit() }),                                                    // panic: .*runtime.Goexit(?s).*@
 		"ticker":         served(everyMinute(raise), raise),                                                    // incomplete
 		"busy goroutine": served(func(m *manager) { poll(m, func(time.Duration) {}) }, func(*manager) {}),      // no verdict: .*managers.go.*Gosched
 		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                                // data race: C writes m.n \(concurrency.go:30\).*@(?s).*C is the goroutine.*send to channel requests +concurrency.go:37 via .*C \(goroutine\).*concurrency.go:37 via @
