@@ -8,7 +8,6 @@ import (
 
 	"xidlab/harness/internal/workload"
 	"xidlab/harness/mvcc"
-	"xidlab/internal/stack"
 )
 
 // RetainedVersions names the metric of a workload with the parameter hold. It counts the old versions that the store
@@ -42,7 +41,7 @@ func (r *run) scanAgain() {
 	go func() {
 		defer h.scanning.Unlock()
 		defer func() {
-			if p := stack.Recovered(recover()); p != nil {
+			if p := recover(); p != nil {
 				h.err = fmt.Errorf("panic: %v", p)
 			}
 		}()

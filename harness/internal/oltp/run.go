@@ -15,7 +15,6 @@ import (
 	"xidlab/harness/internal/oltp/floor"
 	"xidlab/harness/internal/workload"
 	"xidlab/harness/mvcc"
-	"xidlab/internal/stack"
 )
 
 const accounts, tellers, branches, history = "accounts", "tellers", "branches", "history"
@@ -126,7 +125,7 @@ func (r *run) stepped(steps int64) {
 	go func() {
 		defer r.vacuuming.Unlock()
 		defer func() {
-			if p := stack.Recovered(recover()); p != nil {
+			if p := recover(); p != nil {
 				r.vacuumErr = fmt.Errorf("panic in the vacuum: %v", p)
 			}
 		}()
