@@ -98,6 +98,9 @@ var fixtures = map[string]struct {
 		[]string{`FAIL: the engine ended the process .*exit status 0`, `\nFAIL\n$`}},
 	"error": {func(t *testing.T) { Check(t, endingWith(func() { t.Error("disk full") })) },
 		[]string{`disk full`, `or failed the test`, `\nFAIL\n$`}},
+	"parent": {func(t *testing.T) {
+		t.Run("sub", func(sub *testing.T) { Check(sub, endingWith(func() { t.Error("disk full") })) })
+	}, []string{`disk full`, `or failed the test`, `\nFAIL\n$`}},
 	"shared": {func(t *testing.T) { e := starter.New(); Check(t, func() *starter.Engine { return e }) },
 		[]string{`NO VERDICT: .*the same manager twice`, `\nFAIL\n$`}},
 	"unfit": {func(t *testing.T) { Explore(t, func() int { return 0 }) },

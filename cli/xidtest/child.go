@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -34,7 +35,8 @@ const (
 	foundFile    = ".found" // the failures so far, in case that a later check ends the process
 )
 
-func tell(file, text string) { _ = os.WriteFile(os.Getenv(reportVariable)+file, []byte(text), 0o666) } // at best
+// tell ignores an error, because no verdict depends on these files.
+func tell(file, text string) { _ = os.WriteFile(os.Getenv(reportVariable)+file, []byte(text), 0o666) }
 
 func progress(done float64, what string) {
 	tell(progressFile, fmt.Sprintf("%.0f %%: %s", 100*done, what))
@@ -73,7 +75,8 @@ func (c *call) serve(open func() core.Manager) {
 	if !inspect.ValidName(v.Name) || inspect.IsOwn(v.Name) {
 		v.Name = "engine"
 	}
-	c.serveIfWorker(v)
+	failedBefore := c.failures()
+	c.serveIfWorker(v, failedBefore)
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin) // until the parent has ended
 		endGroup(os.Getpid())
@@ -99,16 +102,28 @@ func (c *call) serve(open func() core.Manager) {
 	} else {
 		err = run(c, v, &text, note)
 	}
-	if c.Failed() { // the engine's code has used t
+	if c.failures() > failedBefore { // the engine's code has used t
 		c.FailNow()
 	} else if err != nil && exit.Code(err) != exit.Failed {
 		text.Reset()
 		text.WriteString("NO VERDICT: " + exit.Reason(err))
 	}
-	_ = os.WriteFile(report, []byte(strings.TrimSpace(strings.TrimSpace(text.String())+"\n"+notes.String())), 0o666) // or else the parent fails
+	verdict := strings.TrimSpace(text.String()) + "\n" + notes.String()
+	_ = os.WriteFile(report, []byte(strings.TrimSpace(verdict)), 0o666) // or else the parent fails
 	tell(foundFile, "")
 	flushLog()
 	os.Exit(exit.Code(err))
+}
+
+// failures counts the failed ones among the test and its parents, since a constructor may capture any of them. Package
+// testing has no method for a parent. The fixture "parent" notices if these fields change.
+func (c *call) failures() (n int) {
+	for t := reflect.ValueOf(c.T).Elem(); t.IsValid(); t = t.FieldByName("parent").Elem() {
+		if t.FieldByName("failed").Bool() {
+			n++
+		}
+	}
+	return n
 }
 
 // check writes the report of [Check] to w. A pass comes first, and a failure last, below its calls.

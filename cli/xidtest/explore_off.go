@@ -9,7 +9,7 @@ import (
 	"xidlab/variants"
 )
 
-func (*call) serveIfWorker(variants.Variant) {}
+func (*call) serveIfWorker(variants.Variant, int) {}
 
 // explore is not called in this build, because [Explore] rebuilds the test.
 func (size) explore(*call, variants.Variant, io.Writer, func(string)) error {

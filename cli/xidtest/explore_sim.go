@@ -24,10 +24,10 @@ import (
 const mostWorkers = 8
 
 // serveIfWorker ends the test at the next execution if the engine's code has failed it, as t.Error does.
-func (c *call) serveIfWorker(v variants.Variant) {
+func (c *call) serveIfWorker(v variants.Variant, failedBefore int) {
 	open := v.New
 	v.New = func() core.Manager {
-		if c.Failed() {
+		if c.failures() > failedBefore {
 			c.FailNow()
 		}
 		return open()

@@ -33,7 +33,7 @@ func (s *subject) checkScale(ctx context.Context) {
 	} else if s.recorded.Violation != nil {
 		budget = min(budget, time.Second)
 	}
-	s.Progress(0.8, s.variant.Name+": scale check")
+	s.Progress(1, s.variant.Name+": scale check")
 	r := s.scale(ctx, scale.Config{New: s.variant.New, Workers: s.ScaleWorkers, Budget: budget, Patience: Timeout,
 		Heap: func() int64 { return lifecycle.LiveHeap(false) }})
 	if cause, frames, _ := strings.Cut(format.Printable(r.Violation), "\n"); cause != "" {

@@ -120,7 +120,7 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 		}
 		vacuum := map[string]string{xidsPackage: "Horizon", timestampPackage: "Discardable"}[d.adapter]
 		if !resultHas(constructor.Type(), vacuum) {
-			d.noVacuum, manager = true, without(manager, nil, vacuum)
+			d.noVacuum, manager = true, edited(manager, nil, vacuum)
 		}
 	}
 	if kind == inspect.Xids || d.handles {
@@ -135,10 +135,10 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 	return err
 }
 
-// without returns a named interface less some methods, and with the added ones.
-func without(named types.Object, added []*types.Func, methods ...string) types.Object {
+// edited returns a named interface with some methods added, and others removed.
+func edited(named types.Object, added []*types.Func, removed ...string) types.Object {
 	for f := range named.Type().Underlying().(*types.Interface).Methods() {
-		if !slices.Contains(methods, f.Name()) {
+		if !slices.Contains(removed, f.Name()) {
 			added = append(added, f)
 		}
 	}
@@ -154,7 +154,7 @@ func withHandles(constructor types.Type, reader *types.Var, engine types.Object)
 	}
 	r, ts := types.NewParam(0, nil, "r", reader.Type()), types.NewParam(0, nil, "ts", types.Typ[types.Uint64])
 	added := []*types.Func{method("StartRead", nil, types.NewTuple(r, ts)), method("EndRead", types.NewTuple(r), nil)}
-	return without(engine, added, "StartRead", "EndRead")
+	return edited(engine, added, "StartRead", "EndRead")
 }
 
 func resultHas(constructor types.Type, method string) bool {

@@ -1,6 +1,7 @@
 package instrument
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/build/constraint"
@@ -31,7 +32,7 @@ func (r *rewriter) prepareDownloaded() (header string) {
 		})
 	}
 	// The type checker gives a module without a go line the latest version, but the compiler gives it go1.16.
-	if version.Compare(r.info.FileVersions[r.file], minVersion) >= 0 && r.pkg.Module.GoVersion != "" {
+	if version.Compare(r.info.FileVersions[r.file], minVersion) >= 0 && cmp.Or(r.pkg.Module.GoVersion, r.file.GoVersion) != "" {
 		return ""
 	}
 	r.disable(func(c *ast.Comment) bool { return constraint.IsGoBuild(c.Text) })

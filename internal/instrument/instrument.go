@@ -24,8 +24,7 @@
 //   - Each thread iterates over all maps in one of two orders, and skips NaN keys and entries added
 //     to a plain map meanwhile.
 //   - Package-level state that code reaches only through a closure or an unsafe.Pointer is not restored.
-//     Interference
-//     between two managers is not tested.
+//     Interference between two managers is not tested.
 //   - A copy of a held lock is unlocked; go vet finds those.
 package instrument
 

@@ -3,7 +3,6 @@ package sched
 import (
 	"fmt"
 	"path"
-	"reflect"
 	"runtime"
 	"slices"
 
@@ -47,17 +46,6 @@ func ancestry() []uintptr {
 		earlier = controlled.current.ancestry
 	}
 	return slices.Concat(pcs[:runtime.Callers(2, pcs[:])], earlier)
-}
-
-// ancestries has the first ancestry of each go statement, because a walk of the stack is slow.
-var ancestries = map[uintptr][]uintptr{}
-
-func ancestryOf(f func()) []uintptr {
-	code := reflect.ValueOf(f).Pointer()
-	if ancestries[code] == nil {
-		ancestries[code] = ancestry()
-	}
-	return ancestries[code]
 }
 
 // Refuse ends the search without a verdict. It adds the user's call that has led into the package of the caller.

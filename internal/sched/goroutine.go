@@ -61,7 +61,7 @@ func spawn(f func(), origin string) {
 }
 
 func newGoroutine(f func(), origin string) *goroutine {
-	g := &goroutine{thread: thread{background: true, origin: origin, ancestry: ancestryOf(f), op: -1}}
+	g := &goroutine{thread: thread{background: true, origin: origin, ancestry: ancestry(), op: -1}}
 	g.resume, g.stop = iter.Pull(func(yield func(struct{}) bool) {
 		g.yield = yield
 		defer g.exit()

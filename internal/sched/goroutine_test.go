@@ -179,10 +179,3 @@ func TestOnlyUsedVariablesAreRestored(t *testing.T) {
 		t.Errorf("%v and %d, with %d copies", whole, unused, len(globals.restores))
 	}
 }
-
-func TestAGoStatementWalksItsStackOnce(t *testing.T) {
-	defer Control()()
-	if n := testing.AllocsPerRun(10, func() { ancestryOf(Settle) }); n > 0 {
-		t.Errorf("%v allocations", n)
-	}
-}

@@ -235,7 +235,7 @@ func TestHooks(t *testing.T) {
 		t.Run(name, func(t *testing.T) { xidtest.Explore(t, func() *Engine { return &Engine{Hook: func() { hook(t) }} }) })
 	}
 	run("unused", func(*testing.T) {})
-	run("log", func(*testing.T) { old.Log() })
+	run("log", func(*testing.T) { old.Start(func() {}); log() })
 	run("fatal", func(t *testing.T) { t.Fatal("lost") })
 	run("error", func(t *testing.T) { interface{ Error(...any) }(t).Error("disk full") })
 	run("used", func(*testing.T) { old.Count() })
@@ -245,6 +245,8 @@ func TestHooks(t *testing.T) {
 		xidtest.Explore(t, func() *Engine { return &Engine{Hook: func() {}, Late: late} })
 	})
 }
+
+func log() { old.Log() }
 `
 
 func TestGoTestBesideAnOldLibrary(t *testing.T) {
@@ -257,9 +259,9 @@ func TestGoTestBesideAnOldLibrary(t *testing.T) {
 	s.write("../old/go.mod", "module old\n")
 	s.write("../old/old.s", "")
 	s.write("../old/old.go", "package old\nimport \"os\"\nvar n int\nfunc fast()\nfunc Count() int { return n }\n"+
-		"func Log() { go func() { os.Remove(\"\") }() }\n")
+		"func Log() { Start(func() { os.Remove(\"\") }) }\nfunc Start(f func()) { go f() }\n")
 	out := s.expect("go mod edit -require=old@v0.0.0 -replace=old=../old && go test -short -v ./engine", 1,
-		`NO VERDICT: old/old.go:6: os.Remove .*; your call in engine_test.go:10 leads there: avoid`,
+		`NO VERDICT: old/old.go:6: os.Remove .*; your call in engine_test.go:21 leads there: avoid`,
 		`testing.Fatal: lost(?s:.*)replay`, `has failed the test(?s:.*)disk\s+full`,
 		`--- PASS: TestHooks/unused`, `--- FAIL: TestHooks/error`, `--- PASS: TestHooks/used`,
 		`--- PASS: TestHooks/watchdog`, `called apply a second time`)
