@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/internal/patterns"
 	"xidlab/harness/measure/internal/endure"
 	"xidlab/harness/measure/internal/sample"
 	"xidlab/harness/measure/workloads"
@@ -131,6 +132,28 @@ func TestWorkloadsOfAFullRun(t *testing.T) {
 		p := planOf(t, options, bare)
 		if len(p.workloads.Loads) != want || p.store == nil || p.facts.Named || p.facts.Brief != (want < 3) {
 			t.Errorf("%s: %+v\n%s", options, p.facts, outline(p))
+		}
+	}
+}
+
+func TestPlanOfPatterns(t *testing.T) {
+	for options, want := range map[string]struct {
+		loads int
+		mode  sample.Mode
+	}{
+		"-workload patterns":                             {len(patterns.All()), sample.Mode{GC: sample.GCBallast}},
+		"-workload in-progress -quick":                   {2, sample.Mode{GC: sample.GCBallast}},
+		"-workload pin/pins=100,1000,unique-key -gc off": {3, sample.Mode{GC: sample.GCOff}},
+	} {
+		cfg := planOf(t, "-variant rwmutex,epoch "+options).workloads
+		if len(cfg.Loads) != want.loads || !slices.Equal(cfg.Modes, []sample.Mode{want.mode}) || !cfg.Untimed {
+			t.Errorf("%s: %d workloads in the modes %v, untimed: %v", options, len(cfg.Loads), cfg.Modes, cfg.Untimed)
+		}
+	}
+	for _, l := range patterns.All() {
+		if found, err := workloads.Choose(workloads.Run, []string{l.Name()}); err != nil || len(found) != 1 ||
+			isPattern(found[0].Load) != isPattern(l) {
+			t.Errorf("%s selects %v, %v: give the pattern a name of its own", l.Name(), found, err)
 		}
 	}
 }

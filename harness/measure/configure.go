@@ -91,7 +91,16 @@ func configure(c *Config) (p *plan, err error) {
 	if err != nil {
 		return nil, exit.EnvironmentError(err)
 	}
-	if cfg.Modes, err = chosenModes(c, pinned, cfg.ResponseSamples > 0); err != nil {
+	gc := c.GC
+	if slices.ContainsFunc(cfg.Loads, isPattern) { // they time no calls, and their garbage is part of their cost
+		if c.Rates != nil {
+			return nil, exit.UsageError(errors.New("the workers of a usage pattern serve no requests: leave out -rate"))
+		}
+		if cfg.Untimed = true; gc == nil {
+			gc = []string{string(sample.GCBallast)}
+		}
+	}
+	if cfg.Modes, err = chosenModes(c, gc, pinned, cfg.ResponseSamples > 0); err != nil {
 		return nil, exit.UsageError(err)
 	}
 	if c.GC == nil && slices.ContainsFunc(cfg.Loads, holdsReader) { // such samples are too long to go without the Go GC

@@ -23,6 +23,8 @@ func onStore(l workload.Load) bool { return workloads.Facts(l).Kind.OnStore() }
 
 func yields(l workload.Load) bool { return workloads.Facts(l).Kind == measured.KindStore }
 
+func isPattern(l workload.Load) bool { return workloads.Facts(l).Pattern }
+
 // holdsReader reports whether l keeps a reader open for a whole sample.
 func holdsReader(l workload.Load) bool {
 	store, ok := l.(*oltp.Load)

@@ -28,6 +28,9 @@ func choosePinning(c *Config, cfg *sample.Config) (pinned []bool, notes []string
 	if auto && slices.ContainsFunc(cfg.Loads, yields) {
 		return unpinned, []string{"the store's workers yield, which is slow on pinned threads" + unless}, nil
 	}
+	if auto && slices.ContainsFunc(cfg.Loads, isPattern) { // a pinned thread is slow to wait for a goroutine
+		return unpinned, nil, nil
+	}
 	if !pinned[0] {
 		return pinned, notes, nil
 	}
@@ -42,9 +45,10 @@ func choosePinning(c *Config, cfg *sample.Config) (pinned []bool, notes []string
 
 // chosenModes returns each mode once. For selected workloads the first has the Go GC off, because
 // result files have their reference rows in that mode; the headline mode comes last.
+// gcs, if not nil, has the only settings of the Go GC.
 // responses says that the verdict needs response times from that mode, which then has the Go GC on.
-func chosenModes(c *Config, pinned []bool, responses bool) (modes []sample.Mode, err error) {
-	list := c.GC
+func chosenModes(c *Config, gcs []string, pinned []bool, responses bool) (modes []sample.Mode, err error) {
+	list := gcs
 	if list == nil && c.brief() {
 		list = []string{string(sample.GCBallast)}
 	} else if list == nil {
@@ -61,7 +65,7 @@ func chosenModes(c *Config, pinned []bool, responses bool) (modes []sample.Mode,
 			}
 		}
 	}
-	if c.GC == nil && !c.brief() && (responses || !c.Quick && !c.Costs && (c.Pinned == nil || c.asks(true))) {
+	if gcs == nil && !c.brief() && (responses || !c.Quick && !c.Costs && (c.Pinned == nil || c.asks(true))) {
 		modes = append(modes, sample.Mode{Pinned: pinned[0], GC: sample.GCBallast})
 	}
 	return modes, nil

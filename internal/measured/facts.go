@@ -26,6 +26,7 @@ type RowFacts struct {
 	Kind     Kind   `json:"kind"`
 	Defaults string `json:"defaults,omitempty"` // of its parameters, such as "/ops=4/reads=50"
 	Reduces  string `json:"reduces,omitempty"`  // the trace of which it is the reduced form
+	Pattern  bool   `json:"pattern,omitempty"`  // it is a usage pattern
 	// LagHasGaps is set if the row's horizon lag may include unused xids, and so is no number of transactions.
 	LagHasGaps bool `json:"-"`
 }

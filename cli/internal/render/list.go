@@ -28,6 +28,7 @@ func List(out io.Writer, all []variants.Variant) error {
 	}
 	fmt.Fprintf(w, "\n  txn-snapshot/active=N works with any N; txn-snapshot alone selects the four listed above.\n"+
 		"  session-guarded/work=20us/active=N adds CPU time to each transaction, and N idle open ones.\n"+
+		"  xbench run -workload patterns times usage patterns of every operation; a row's name selects it alone.\n"+
 		"  xbench run -trace FILE replays a trace of your own.\n"+
 		"  Begin, Snapshot, Includes and the like are methods of package core. Includes asks whether an xid is\n"+
 		"  visible in a snapshot. A guard is a snapshot that Retain has registered, so that vacuum respects it.\n")

@@ -7,6 +7,7 @@ import (
 
 	"xidlab/harness/check"
 	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/patterns"
 	"xidlab/harness/internal/workload"
 	"xidlab/harness/trace/replay"
 	"xidlab/internal/measured"
@@ -19,6 +20,7 @@ const (
 	Guarded       = "session-guarded" // it takes the parameters work and active
 	Every         = "all"             // stands for the defaults of a command, and for every microbenchmark in run
 	OldRows       = "old-rows"        // its setup is a million transactions
+	Patterns      = "patterns"        // stands for all usage patterns, which [All] leaves out
 	StalledVacuum = "stalled-vacuum"  // a benchmark of package gate/workloads
 
 	SessionRollback = "session-rollback" // another one
@@ -65,6 +67,11 @@ var (
 	operations = &group{Heading: "SINGLE OPERATIONS, measured by xbench run -costs, by -workload all or when named"}
 	levels     = &group{refusals: map[Command]string{Gate: notGated},
 		Heading: "ON AN MVCC STORE, run only when named; -workload ssi (serializable snapshot isolation) selects all"}
+	usage = &group{refusals: map[Command]string{
+		Check:   "only times usage patterns: measure it with xbench run, or leave out -workload to check the usual workloads",
+		Gate:    notGated,
+		Predict: "only times usage patterns, which predict cannot simulate: measure it with xbench run",
+	}}
 	scripts = &group{Heading: "ONLY FOR xbench check", usual: true, only: Check,
 		refusals: map[Command]string{Check: "makes random calls for the history checker: give it to xbench check"}}
 	gateOnly = &group{Heading: "ONLY FOR xbench gate", only: Gate,
@@ -112,6 +119,8 @@ func Facts(l workload.Load) measured.RowFacts {
 	switch l := l.(type) {
 	case *oltp.Load:
 		return measured.RowFacts{Kind: measured.KindStore, Defaults: parameter.Defaults(l.Parameters())}
+	case *patterns.Load:
+		return measured.RowFacts{Kind: measured.KindCalls, Pattern: true}
 	case *replay.Load:
 		return measured.RowFacts{Kind: measured.KindTrace}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"xidlab/harness/internal/oltp"
+	"xidlab/harness/internal/patterns"
 	"xidlab/harness/internal/workload"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
@@ -102,6 +103,9 @@ func find(by Command, name string) ([]Entry, error) {
 	if found := slices.DeleteFunc(All(), other); len(found) > 0 {
 		return found, nil
 	}
+	if found, err := findPatterns(name); found != nil || err != nil {
+		return found, err
+	}
 	storeNames, _ := StoreParameters()
 	family, keys := Names(func(e Entry) bool { return parameter.Base(e.Name) == base }), parameter.Keys(name)
 	switch idle := base == "txn-snapshot" && slices.Equal(keys, []string{"active"}); {
@@ -121,5 +125,25 @@ func find(by Command, name string) ([]Entry, error) {
 	if store.Refusal(by) == "" {
 		known = append(known, storeNames...)
 	}
+	if usage.Refusal(by) == "" {
+		known = append(known, Patterns)
+	}
 	return nil, format.CheckName("workload", name, known)
+}
+
+// findPatterns returns all usage patterns, the sizes of one, or one size. It returns nil for any other name.
+func findPatterns(name string) (found []Entry, err error) {
+	var sizes []string
+	for _, l := range patterns.All() {
+		base := parameter.Base(l.Name())
+		if name == Patterns || name == base || name == l.Name() {
+			found = append(found, Entry{Name: l.Name(), Load: l, Kind: Facts(l).Kind, group: usage})
+		} else if _, own := l.(*patterns.Load); own && base == parameter.Base(name) {
+			sizes = append(sizes, l.Name())
+		}
+	}
+	if found == nil && sizes != nil {
+		return nil, fmt.Errorf("unknown workload %q: choose %s", name, format.List(sizes, "or"))
+	}
+	return found, nil
 }

@@ -34,6 +34,7 @@ EXAMPLES
   xbench run -details                              with the tables of every mode
   xbench run -variant epoch -endure 1h             an hour on one manager
   xbench run -variant rwmutex,epoch -workload txn  two variants, one workload
+  xbench run -workload patterns                    usage patterns of every operation
   xbench run -workload txn-snapshot/active=1000    1000 idle open transactions
   xbench run -workload ycsb-a/ops=10/reads=80      your mix in the store (see xbench list)
   xbench run -workload ycsb-a/work=5us,20us        with your engine's CPU time per transaction
