@@ -25,6 +25,7 @@ func decide(r *measured.Run, at string) *Verdict {
 	d.decideValues()
 	d.readReader()
 	d.quote()
+	d.findGaps()
 	d.judgeTies()
 	d.compareGarbage()
 	d.compareModes()

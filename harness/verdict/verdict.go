@@ -48,6 +48,8 @@ type Verdict struct {
 	Headroom *Figure // of a manager that costs almost nothing over Leader
 	Padding  *Figure // of the autocommit pool with padding over that without
 
+	Gaps []Gap // of each variant but the baseline, if the run has usage patterns
+
 	Steps        []*Figure // of each of [MainDesigns] over the one before it
 	KnowsWaiting bool      // the system reports CPU time, so a [Split] tells waiting from the manager's work
 

@@ -90,6 +90,17 @@ func says(t *testing.T, text, parts string) {
 	}
 }
 
+func TestWorstCasesOfPatterns(t *testing.T) {
+	r := namedRun("a 1 rwmutex=1 sharded=2 epoch=0.1; a 2 rwmutex=1 sharded=2 epoch=0.4; " +
+		"b 1 rwmutex=1 sharded=0.8 epoch=9; b 2 rwmutex=1 sharded=2 epoch=90")
+	says(t, answer(r), "At worst in the ranking|!less than half")
+	for i := range r.Rows {
+		r.Rows[i].Facts.Pattern = true
+	}
+	says(t, answer(r), "At worst, epoch has 0.10× (±0%) the throughput of rwmutex (a, 1 thread). It has less than half in 2 of 4 cases.|"+
+		"At worst, sharded has 0.80× (±0%) the throughput of rwmutex (b, 1 thread). It has less than half in 0 of 4 cases.|!in the ranking")
+}
+
 // Each clause holds in the store and in a microbenchmark, with and without a scorecard.
 func TestClauses(t *testing.T) {
 	for clause, c := range map[string]struct{ speeds, want string }{

@@ -22,7 +22,8 @@ func Recommendation(v *verdict.Verdict) []string {
 	if opensWithChange(v) {
 		further = further[1:]
 	}
-	paragraphs := append([]string{Headline(v), besideReader(v), pauses(v), sentences(further...), steps(v), price(v)}, responses(v)...)
+	paragraphs := slices.Concat([]string{Headline(v), besideReader(v), pauses(v), sentences(further...), steps(v), price(v)},
+		responses(v), gaps(v))
 	lacks := rank.MissingFeatures(v.Run, verdict.Names(v.Lines), true)
 	about := []string{reliability(v), precision(v), lacks, featured(v), otherClass(v)}
 	if v.Swept {
@@ -179,6 +180,9 @@ func worstCase(v *verdict.Verdict) string {
 		return fmt.Sprintf("%s %s %s (%s%s)", times(f, f.Unreliable), of, f.Over, workload,
 			when(!workersAreKnown, ", "+Threads(f.Scope, noun)))
 	}
+	if v.Gaps != nil {
+		return "" // they name the worst cases
+	}
 	if v.Steps != nil && v.Run.Facts.Brief && !slices.ContainsFunc([]*verdict.Figure{v.Worst, v.Outside}, isLoss) {
 		return "" // the steps say enough
 	}
@@ -200,6 +204,16 @@ func worstCase(v *verdict.Verdict) string {
 		return "At worst outside the ranking, " + v.Outside.Of + " has " + outside + "."
 	}
 	return ""
+}
+
+// gaps gives each variant's worst case against the baseline.
+func gaps(v *verdict.Verdict) (list []string) {
+	for _, g := range v.Gaps {
+		f := g.Worst
+		list = append(list, fmt.Sprintf("At worst, %s has %s the throughput of %s (%s, %s). It has less than half in %d of %d cases.",
+			f.Of, times(f, f.Unreliable), f.Over, f.Cases[0].FullName(), Threads(f.Scope, "thread"), g.Halved, g.Cases))
+	}
+	return list
 }
 
 func isLoss(f *verdict.Figure) bool { return f != nil && f.Median < 1 }
