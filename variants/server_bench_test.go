@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/variants/rwmutex"
 )
 
 // maxBesidePrune is the cost of Retain and Release beside a deferred prune over that without one.
@@ -81,36 +80,5 @@ func BenchmarkDeferredPrune(b *testing.B) {
 		}
 		b.ReportMetric(median(lasts), "ns/last-release")
 		reportRatio(b, median(ratios), maxBesidePrune)
-	})
-}
-
-// BenchmarkPins compares a Pin and an Unpin beside other pins with the same on rwmutex. The epoch
-// variants lose here, because they copy the directory and a path of the tree. There is no target.
-func BenchmarkPins(b *testing.B) {
-	cost := func(m fullManager, n int) float64 {
-		pin := func(x core.Xid) {
-			if err := m.Pin(x); err != nil {
-				b.Fatal(err)
-			}
-		}
-		for i := range n {
-			pin(core.Xid(2*i + 2))
-		}
-		return timeAfterGC(20_000, func(i int) {
-			x := core.Xid(2*(i%(n+1)) + 1)
-			pin(x)
-			m.Unpin(x)
-		})
-	}
-	onVariants(b, "pin+unpin", func(b *testing.B, open func() fullManager) {
-		b.ReportMetric(0, "ns/op") // suppresses the column
-		for _, n := range []int{0, 1000, 100_000} {
-			var own, locked []float64
-			sample(b, func() {
-				own, locked = append(own, cost(open(), n)), append(locked, cost(rwmutex.New(), n))
-			})
-			b.ReportMetric(median(own), fmt.Sprintf("ns@%d", n))
-			b.ReportMetric(median(own)/median(locked), fmt.Sprintf("ratio@%d", n))
-		}
 	})
 }

@@ -1,51 +1,10 @@
 package variants
 
 import (
-	"fmt"
 	"testing"
 
 	"xidlab/core"
 )
-
-// BenchmarkSessions runs each pattern of calls through a session, and as plain calls.
-func BenchmarkSessions(b *testing.B) {
-	for _, c := range []struct {
-		name    string
-		plain   func(fullManager)
-		session func(fullManager, core.Session)
-	}{
-		{"txn",
-			func(m fullManager) { must(m.Commit(m.Begin())) },
-			func(_ fullManager, s core.Session) { begin(s); must(s.Commit()) }},
-		{"retain",
-			func(m fullManager) { m.Retain(core.None).Release() },
-			func(_ fullManager, s core.Session) { retain(s); must(s.Release()) }},
-		{"guarded",
-			func(m fullManager) { x := m.Begin(); g := m.Retain(x); must(m.Commit(x)); g.Release() },
-			func(_ fullManager, s core.Session) { begin(s); retain(s); must(s.Commit()); must(s.Release()) }},
-		{"horizon",
-			func(m fullManager) { must(m.Commit(m.Begin())); m.OldestRequired() },
-			func(m fullManager, s core.Session) { begin(s); must(s.Commit()); m.OldestRequired() }},
-	} {
-		for _, calls := range []string{"plain", "session"} {
-			onVariants(b, fmt.Sprintf("%s/calls=%s", c.name, calls), func(b *testing.B, open func() fullManager) {
-				m, plain := open(), calls == "plain"
-				b.ReportAllocs()
-				b.RunParallel(func(pb *testing.PB) {
-					s := core.Open(m)
-					defer s.Close()
-					for pb.Next() {
-						if plain {
-							c.plain(m)
-						} else {
-							c.session(m, s)
-						}
-					}
-				})
-			})
-		}
-	}
-}
 
 // BenchmarkIdleSessions compares a transaction and a horizon beside 1,000 and 10,000 idle sessions,
 // which all had a guard at once. It prints MISSED above the growth target. The first horizon, which

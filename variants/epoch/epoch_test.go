@@ -319,40 +319,6 @@ func TestAllocations(t *testing.T) {
 
 var sink core.Snapshot
 
-func BenchmarkOps(b *testing.B) {
-	for _, c := range []struct {
-		name string
-		op   func(*Manager)
-	}{
-		{"begin+commit", func(m *Manager) { _ = m.Commit(m.Begin()) }},
-		{"begin+snapshot+commit", func(m *Manager) { x := m.Begin(); m.Snapshot(x); _ = m.Commit(x) }},
-		{"snapshot", func(m *Manager) { m.Snapshot(core.None) }},
-		{"allocate-committed", func(m *Manager) { m.AllocateCommitted() }},
-		{"begin+rollback+prune", func(m *Manager) {
-			x := m.Begin()
-			if _ = m.Rollback(x); x%1024 == 0 {
-				m.PruneAborted(x)
-			}
-		}},
-		{"retain+release", func(m *Manager) { m.Retain(core.None).Release() }},
-	} {
-		for _, active := range []int{0, 4096} {
-			b.Run(fmt.Sprintf("%s/active=%d", c.name, active), func(b *testing.B) {
-				m := New()
-				for range active {
-					m.Begin()
-				}
-				b.ReportAllocs()
-				b.RunParallel(func(pb *testing.PB) {
-					for pb.Next() {
-						c.op(m)
-					}
-				})
-			})
-		}
-	}
-}
-
 // BenchmarkCollapsed asks about xids whose segments have collapsed, with one abort in
 // so many, and with words for comparison: where a transaction has stayed open in each.
 func BenchmarkCollapsed(b *testing.B) {

@@ -261,47 +261,6 @@ func TestGroupAllocations(t *testing.T) {
 	}
 }
 
-// BenchmarkCommitGroup is of groups that are begun too; "alone" is the same number
-// of lone transactions.
-func BenchmarkCommitGroup(b *testing.B) {
-	for _, c := range []struct {
-		name string
-		size int
-	}{{"2", 2}, {"5", 5}, {"100", 100}} {
-		b.Run("group/"+c.name, func(b *testing.B) {
-			m := New()
-			b.ReportAllocs()
-			b.RunParallel(func(pb *testing.PB) {
-				xs := make([]core.Xid, c.size)
-				for pb.Next() {
-					for i := range xs {
-						xs[i] = m.Begin()
-					}
-					if err := m.CommitGroup(xs...); err != nil {
-						b.Error(err)
-					}
-				}
-			})
-		})
-		b.Run("alone/"+c.name, func(b *testing.B) {
-			m := New()
-			b.RunParallel(func(pb *testing.PB) {
-				xs := make([]core.Xid, c.size)
-				for pb.Next() {
-					for i := range xs {
-						xs[i] = m.Begin()
-					}
-					for _, x := range xs {
-						if err := m.Commit(x); err != nil {
-							b.Error(err)
-						}
-					}
-				}
-			})
-		})
-	}
-}
-
 // TestGivenBack: whatever the clock's rhythm, a refused group gives its members back with
 // a bound that they never had before (I12).
 func TestGivenBack(t *testing.T) {
