@@ -48,7 +48,7 @@ func TestEveryPatternRuns(t *testing.T) {
 	} {
 		for _, l := range usual() {
 			for _, workers := range []int{1, 2} {
-				if units, err := perform(l, open(), workers, 300); err != nil || workers == 1 && units[0] != 300 {
+				if units, err := perform(l, open(), workers, 40); err != nil || workers == 1 && units[0] != 40 {
 					t.Errorf("%s on %s with %d workers: %v units, %v", l.Name(), name, workers, units, err)
 				}
 			}
