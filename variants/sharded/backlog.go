@@ -2,9 +2,11 @@ package sharded
 
 import (
 	"math"
+	"slices"
 
 	"xidlab/core"
 	"xidlab/internal/ledger"
+	"xidlab/internal/sync/atomic"
 )
 
 // A backlog is an immutable copy of the shards' lists, which have the long transactions. Snapshots share it.
@@ -16,6 +18,21 @@ type backlog struct {
 	count     int          // of the Xids
 	low, high core.Xid     // the smallest and the largest Xid, or noXid and None
 	lists     [][]core.Xid // by class, each ascending; nil if all are empty
+
+	all atomic.Pointer[[]core.Xid] // the result of sorted, or nil
+}
+
+// sorted returns the Xids of all lists in ascending order. The caller must not change them.
+func (b *backlog) sorted() []core.Xid {
+	if b.count == 0 {
+		return nil
+	}
+	if b.all.Load() == nil {
+		all := slices.Concat(b.lists...)
+		slices.Sort(all)
+		b.all.Store(&all)
+	}
+	return *b.all.Load()
 }
 
 // size is about the memory of b, in words.
@@ -65,6 +82,14 @@ func (m *Manager) renew(locked bool) *backlog {
 	}
 	m.backlog.Store(b) // it may replace a newer one, which costs only another renewal
 	return b
+}
+
+// lockedBacklog returns a current backlog. It needs every shard's lock.
+func (m *Manager) lockedBacklog() *backlog {
+	if b := m.backlog.Load(); b.relisted == m.relisted.Load() {
+		return b
+	}
+	return m.renew(true)
 }
 
 // copyList needs the lock of s.

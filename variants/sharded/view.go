@@ -112,14 +112,19 @@ func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) { return v.m.roll
 
 // InProgress implements [core.View].
 func (v *view) InProgress(_, high core.Xid, _ uint64) (core.XidSet, error) {
-	set := core.XidSet(slices.Concat(v.backlog.lists...))
+	listed := v.backlog.sorted()
+	set := core.XidSet(slices.Clone(listed))
 	for _, w := range v.windows {
 		set = w.appendActive(set, v.high, v.m.shift)
+	}
+	if v.backlog.high < v.young {
+		slices.Sort(set[len(listed):])
+	} else {
+		slices.Sort(set)
 	}
 	for x := v.high; x < high; x++ {
 		set = append(set, x)
 	}
-	slices.Sort(set)
 	return set, nil
 }
 
