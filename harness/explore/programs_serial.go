@@ -66,6 +66,8 @@ var serialPrograms = []Program{
 		About: "row reads are promoted to a collection read while one of the rows is written"},
 
 	// Transactions that end.
+	{Name: "moved-serial", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; AllocateCommitted || BeginSerializable(x) Commit(x); Rollback(x)",
+		About: "Commit accepts a serializable transaction that was moved out of an old log segment"},
 	{Name: "serial-rollback", Text: "i=Begin p=Begin o=Begin BeginSerializable(i) BeginSerializable(p) BeginSerializable(o) RecordRead(i, a[1]) RecordRead(p, a[2]) CommitSerializable(o, a[2]); Rollback(i) || Status(i) CommitSerializable(p, a[1])",
 		About: "an aborted reader makes the pivot fail, or a reader that has not aborted is ignored"},
 	{Name: "serial-twice", Text: "x=Begin BeginSerializable(x); CommitSerializable(x, a[1]) || CommitSerializable(x) || Rollback(x)",

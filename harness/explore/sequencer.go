@@ -108,6 +108,8 @@ var csnPrograms = []Program{
 		About: "a commit gets the CSN of a later one"},
 	{Name: "csn-unfinished", Text: "x=Begin g=Retain Includes(g, x); CommitCSN(x) || Rollback(x); h=Retain",
 		About: "an active or aborted transaction has a CSN"},
+	{Name: "csn-moved", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; Commit(x) || g=Retain CommitCSN(x); CommitCSN(x) Includes(g, x)",
+		About: "a long transaction has a CSN before it commits, or the wrong one afterwards"},
 	{Name: "csn-reused",
 		Text:  "x=AllocateCommitted g=Retain; CommitCSN(x) ||" + strings.Repeat(" AllocateCommitted", 14),
 		About: "CommitCSN reads a record that another transaction has taken over"},

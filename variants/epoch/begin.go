@@ -82,13 +82,12 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	}
 	for {
 		x, s, c := m.newBlock(cursor, x)
-		if c == nil {
-			continue // another thread guessed x and finished it, and its segment is compacted already
+		if c != nil { // it is nil if another thread has guessed x, and its segment is compacted already
+			if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
+				return x
+			}
 		}
-		if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
-			return x
-		}
-		if m.finishWord(s, c, status.Word(c.Load()), status.Committed) { // a reader has pushed, or x has finished
+		if s, c, w := m.log.Load(x); m.finishWord(s, c, w, status.Committed) { // a reader has pushed, or x has finished
 			return x
 		}
 	}
@@ -100,7 +99,7 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 // Goroutines that share a cursor race for the same xid. The loser tries the following xids, because a new block for
 // each lost race would waste all but one of its xids.
 //
-// OldestActive and OldestRequired seal the unused xids that they scan past, so no Begin can take them. If
+// Scans such as OldestActive seal the unused xids that they scan past, so no Begin can take them. If
 // a scan followed each transaction, a block would cost dozens of seals and yield one xid. So a cursor
 // whose block was sealed early allocates single xids for as long as scans stay close.
 func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.State) core.Xid {
@@ -110,11 +109,16 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 			return x
 		}
 		if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
+			// The scan may have stopped in another cursor's block, and then stays a block away however often it runs.
+			// Count it as close, or the cursors would go on taking blocks and sealing each other's.
+			if c != nil && m.xids.SealedEarly(old) {
+				m.xids.NoteWaste()
+			}
 			break
 		}
 	}
 	const tries = 4 // a scan may seal a single xid before it is taken
-	for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
+	for i := 0; i < tries && (m.xids.SealedEarly(old) || m.xids.WastesNow()); i++ {
 		m.prepare()
 		x, rest, next := m.xids.NewSingle(m.scanned())
 		if x == core.None {
@@ -134,9 +138,9 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 	return core.None
 }
 
-// scanned returns the xid up to which OldestActive, OldestRequired or ObserveCommitted has sealed the log, or 1.
+// scanned returns the xid near which a scan has last sealed the log, or 1. It is only a hint.
 func (m *Manager) scanned() core.Xid {
-	return core.Xid(max(m.oldest.Load(), m.horizon.Load(), m.sealed.Load()))
+	return max(core.Xid(m.oldest.Load()), core.Xid(m.horizon.Load()), m.xids.Waste())
 }
 
 // take changes the word of x from Reserved to InProgress or Committed. It fails if another thread has

@@ -109,7 +109,9 @@ func (m *Manager) reloadReserved(op string, x core.Xid) (*commitlog.Segment, *st
 // reports whether this call finished it. s is the segment of c, or nil. A Registered word is left to the SSI tracker.
 func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) bool {
 	for w.Unfinished() && !s.Reused() && w.State() != status.Registered {
-		if w.Linked() {
+		if w.State() == status.Moved {
+			c, w = s.Follow(c)
+		} else if w.Linked() {
 			m.helpGroup(c, w)
 			w = status.Word(c.Load())
 		} else if w.NeedsFinishing(outcome) {

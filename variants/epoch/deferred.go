@@ -30,7 +30,8 @@ import (
 // the latest guard of RetainSnapshot. That is the only kind of guard that can appear at 12 or below after step 2.
 //
 //	I19 A Release starts a deferred prune by a CAS of the directory from which it read all three. Pin,
-//	    Unpin, RetainSnapshot and deferPrune complete a started prune before their own CAS.
+//	    Unpin, RetainSnapshot and deferPrune complete a started prune before their own CAS. Only
+//	    while no prune is deferred do Pin and Unpin change the pins without that CAS.
 //
 // Step 2 may find only guards above the fence. The prune cannot be deferred then, because no Release would run it. Unlike
 // in step 5, it cannot run either: the contract defers a new prune while any guard exists. So deferPrune takes a new fence,

@@ -30,7 +30,7 @@
 // xids in a segment, suppose that xid 5000 stays open, xid 9000 aborts, and a reader takes a guard
 // when the next xid is 20,000:
 //
-//   - The segment of 5000 keeps its array of 32 KiB, because that word will still change.
+//   - The word of 5000 will still change, so it moves out of its array of 32 KiB, to a cell of its own (I24).
 //   - The segment of 9000 becomes a bitmap of its aborts. A prune removes that too.
 //   - The other segments that finished before the guard are dropped. Their xids count as committed.
 //   - Later segments become frames, usually under two bytes per xid, until the guard is released.
@@ -62,7 +62,9 @@
 //	frame         the compressed words of a finished segment, kept while a guard or a rule needs their CSNs
 //	generation    one use of an array; with [Recycle], a compacted segment's array serves a new segment
 //	settled mark  the xid below which every xid counts as committed, for all snapshots with that directory
+//	long          a transaction whose word compaction has moved out of its array; the directory lists its new cell
 //	gap           a range of xids that replay ([Manager.ObserveCommitted]) has skipped, committed at one CSN
+//	step          a short range of xids that replay commits in their status words instead
 //	seal          to mark a reserved xid as never to be used, so that a scan of the log can pass it
 //	rule          the record of a prune ([Manager.PruneAborted]): which aborts count as committed, and from which CSN on
 //	sweep         the part of compaction that rewrites the aborts that rules cover, and then drops the rules
@@ -97,13 +99,13 @@
 // This package has the protocol, one file per operation. Each mechanism is a package below internal,
 // with the argument for it and the invariants that it keeps. The code cites these by number.
 //
-//	clock      I3                               issues CSNs
-//	status     I1, I2, I12, I21, I22            status words, the commit step and the push
-//	allocator  I11                              hands out blocks of xids
-//	guards     I7, I15, I20, I23                the slots of protected snapshots
-//	prunes     I10                              which aborts are pruned, and when
-//	commitlog  I4, I6, I9, I13, I14, I16, I18   stores and compacts the status words
-//	epoch      I5, I8, I17, I19                 snapshot.go, horizon.go, commit.go, deferred.go
+//	clock      I3                                       issues CSNs
+//	status     I1, I2, I12, I21, I22                    status words, the commit step and the push
+//	allocator  I11                                      hands out blocks of xids
+//	guards     I7, I15, I20, I23                        the slots of protected snapshots
+//	prunes     I10                                      which aborts are pruned, and when
+//	commitlog  I4, I6, I9, I13, I14, I16, I18, I24, I25 stores and compacts the status words
+//	epoch      I5, I8, I17, I19                         snapshot.go, horizon.go, commit.go, deferred.go
 //
 // docs/epoch.md has a reading order, figures, and the bytes that each cause of growth costs.
 package epoch

@@ -211,10 +211,10 @@ func TestJump(t *testing.T) {
 	}
 }
 
-// TestReplayedLogIsOneGap: recovery observes its log record by record.
+// TestReplayedLogIsOneGap: recovery observes a sparse log record by record.
 func TestReplayedLogIsOneGap(t *testing.T) {
 	m := small()
-	for x := core.Xid(1); x <= 1000; x++ {
+	for x := core.Xid(100); x <= 100_000; x += 100 {
 		if err := m.ObserveCommitted(x); err != nil {
 			t.Fatal(err)
 		}

@@ -84,7 +84,7 @@ func (m *Manager) checkMember(op string, x core.Xid) (err error) {
 		return err
 	case c == nil || !w.Unfinished():
 		return core.FinishError(op, x, m.Status(x))
-	case m.registered(x):
+	case w.State() == status.Registered || w.State() == status.RegisteredLink:
 		return errRegistered(op, x)
 	}
 	return nil

@@ -23,7 +23,7 @@ func TestStepsDoNotGrow(t *testing.T) {
 	for name, prepare := range map[string]func(m *Manager, n int) func(){
 		"Release while a prune waits": func(m *Manager, n int) func() {
 			held := hold(m, n)
-			m.PruneAborted(1)
+			m.PruneAborted(m.PeekNext() + 1)
 			for _, g := range held[:n/2] {
 				g.Release()
 			}
@@ -70,7 +70,7 @@ func TestStepsDoNotGrow(t *testing.T) {
 		"first OldestRequired after replay behind a guard": func(m *Manager, n int) func() {
 			g := m.Retain(core.None)
 			for range n {
-				observe(t, m, m.PeekNext())
+				observe(t, m, m.PeekNext()+100)
 				m.Snapshot(core.None)
 			}
 			g.Release()
@@ -86,6 +86,36 @@ func TestStepsDoNotGrow(t *testing.T) {
 		}
 		if few, many := steps(50), steps(500); few == 0 || many > 3*few {
 			t.Errorf("%s: %d accesses at size 50, %d at 500", name, few, many)
+		}
+	}
+}
+
+// TestStepsIgnoreSegmentSize checks that an operation beside long transactions does not read their segments. A
+// transaction and the same operation come before it.
+func TestStepsIgnoreSegmentSize(t *testing.T) {
+	for name, op := range map[string]func(m *Manager, long []core.Xid){
+		"InProgress":         func(m *Manager, _ []core.Xid) { _, _ = m.Snapshot(core.None).InProgress() },
+		"CheckpointExcluded": func(m *Manager, _ []core.Xid) { m.CheckpointExcluded() },
+		"OldestActive":       func(m *Manager, _ []core.Xid) { m.OldestActive() },
+		"OldestRequired":     func(m *Manager, _ []core.Xid) { m.OldestRequired() },
+		"Status":             func(m *Manager, long []core.Xid) { m.Status(long[1]) },
+	} {
+		steps := func(segment int) int {
+			execution := sched.Replay(func() []func() {
+				m := With(Options{Segment: segment, Block: 1})
+				long := beginLong(t, m, 3)
+				commit(t, m, segment/4)
+				op(m, long)
+				commit(t, m, 1)
+				return []func(){func() { op(m, long) }}
+			}, nil, nil)
+			if f := execution.Failure(); f != nil {
+				t.Fatal(name, f)
+			}
+			return len(execution.Events())
+		}
+		if small, large := steps(64), steps(512); small == 0 || large > small+4 {
+			t.Errorf("%s: %d accesses with segments of 64 xids, and %d with 512", name, small, large)
 		}
 	}
 }

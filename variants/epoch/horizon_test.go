@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/variants/epoch/internal/allocator"
 	"xidlab/variants/epoch/internal/sizes"
 )
 
@@ -104,6 +105,11 @@ func TestScansWasteFewXids(t *testing.T) {
 	const n = 10_000
 	for name, scan := range map[string]func(*Manager) (core.Xid, bool){
 		"OldestActive": (*Manager).OldestActive, "OldestRequired": (*Manager).OldestRequired,
+		"InProgress": func(m *Manager) (core.Xid, bool) {
+			_, _ = m.Snapshot(core.None).InProgress()
+			set, _ := m.Snapshot(core.None).InProgress() // the first call has sealed the unused xids
+			return core.Xid(len(set)), len(set) > 0
+		},
 	} {
 		m := With(Options{Cursors: 1})
 		for range n {
@@ -119,6 +125,40 @@ func TestScansWasteFewXids(t *testing.T) {
 		if next := m.PeekNext(); next%defaultBlock != 0 || cursorAt(m) == core.None {
 			t.Errorf("%s: without scans the bound is %d, not the end of a block in use", name, next)
 		}
+	}
+}
+
+// TestFrequentCheckpointsListFewXids checks that they do not each list the unused xids of a busy or an idle cursor.
+func TestFrequentCheckpointsListFewXids(t *testing.T) {
+	const n = 10_000
+	m, listed := With(Options{Cursors: 1}), 0
+	m.beginBlock(new(allocator.Cursor), core.None) // stays open, and so does the rest of its block
+	for range n {
+		commit(t, m, 1)
+		_, excluded := m.CheckpointExcluded()
+		listed += len(excluded)
+	}
+	if listed > 2*n {
+		t.Errorf("%d checkpoints have listed %d xids", n, listed)
+	}
+}
+
+// TestClientsInTurnsWasteFewXids: each scan seals the rest of one client's block, and stops in that of the other.
+func TestClientsInTurnsWasteFewXids(t *testing.T) {
+	const n = 1000
+	m := With(Options{Cursors: 2})
+	var cursors [2]allocator.Cursor
+	open := m.beginSlow(&cursors[1], core.None)
+	for i := range n {
+		x := m.beginSlow(&cursors[i%2], cursors[i%2].Load())
+		if err := m.Commit(open); err != nil {
+			t.Fatal(err)
+		}
+		m.OldestActive()
+		open = x
+	}
+	if used := m.PeekNext(); used > 2*n {
+		t.Errorf("%d xids for %d transactions", used, n)
 	}
 }
 

@@ -31,10 +31,11 @@ type Manager struct {
 	log   commitlog.Log
 	xids  allocator.Allocator
 
-	oldest  atomic.Uint64 // every xid below it has finished; see OldestActive
-	horizon atomic.Uint64 // the largest xid that a scan of OldestRequired has published
-	passed  atomic.Uint64 // a CSN that is at least that of every commit below the horizon; see publish
-	_       [104]byte
+	oldest    atomic.Uint64 // every xid below it has finished; see OldestActive
+	horizon   atomic.Uint64 // the largest xid that a scan of OldestRequired has published
+	passed    atomic.Uint64 // a CSN that is at least that of every commit below the horizon; see publish
+	abandoned atomic.Uint64 // the xid up to which sealAbandoned has last read the log
+	_         [96]byte
 
 	request     atomic.Uint64 // asks the next Begin to extend and compact the log; see prepare.go
 	halfSegment core.Xid
@@ -51,7 +52,7 @@ type Manager struct {
 	// The maintenance mutex protects it.
 	gapsLeft sync.Cell[uint64]
 	replayed sync.Cell[core.Xid] // ObserveCommitted has left no reserved xid below it; protected likewise
-	sealed   atomic.Uint64       // the value of replayed after the last call that had to seal an xid
+	credit   sync.Cell[int]      // see stepOver; protected likewise
 
 	turns backoff.Turns // of the scans that race for oldest or horizon
 }

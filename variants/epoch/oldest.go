@@ -13,7 +13,11 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 	from := core.Xid(m.oldest.Load())
 	d := m.log.Current()
 	s := d.Segment(from)
-	if c := d.Cell(s, from); c != nil && d.Gapless() { // fast path: the previous result is still active
+	c := d.Cell(s, from)
+	if c == nil {
+		_, c, _ = d.Load(from) // from may be a long transaction
+	}
+	if c != nil { // fast path: the previous result is still active; an xid in a gap is never open
 		w := status.Word(c.Load())
 		if !w.Open() {
 			return m.oldestSlow(from, w)
@@ -27,7 +31,7 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 
 // oldestSlow scans the log. w is the word of from, or any unfinished word.
 func (m *Manager) oldestSlow(from core.Xid, w status.Word) (x core.Xid, active bool) {
-	next := m.PeekNext()
+	next := m.log.PeekNext()
 	// A single new xid needs no scan. If w is finished, so is from, even in a reused array: only finished xids are
 	// compacted. w was read first, so all allocated xids had finished at the load of next.
 	if next == from+1 && !w.Unfinished() {
@@ -39,7 +43,7 @@ func (m *Manager) oldestSlow(from core.Xid, w status.Word) (x core.Xid, active b
 		if x < next {
 			continue
 		}
-		if next = m.PeekNext(); x == next { // all allocated xids had finished at this load
+		if next = m.log.PeekNext(); x == next { // all allocated xids had finished at this load
 			break
 		}
 		// Writers keep allocating xids ahead of the scan, so use a snapshot. The first xid that is active in the

@@ -6,7 +6,7 @@ import "xidlab/core/ssi"
 // the other fields and the value of GOMAXPROCS at creation, so that a segment holds one block per cursor.
 type Options struct {
 	// Segment is the number of xids in a segment of the commit log, and at least twice Block. Larger
-	// segments are allocated less often, but one active transaction keeps a whole segment. The default
+	// segments are allocated less often, but the newest few are always kept whole. The default
 	// is 4096 (32 KiB), or 16384 with the Hardware clock and no Block. It grows to hold Cursors blocks, up to 2 MiB.
 	// A Segment of at most 4 is meant for tests, and makes every internal threshold small too.
 	Segment int

@@ -11,18 +11,18 @@ import (
 // The later ones hide no more, so they only have to find out that there is a slot.
 //
 // Usually it is the last slot of the caller's place. Otherwise the transaction has searched for a slot, and noted that
-// in its segment. Only a transaction above the slot's last owner may take that slot without a note. So a long
+// in the log. Only a transaction above the slot's last owner may take that slot without a note. So a long
 // transaction cannot collect the slots that short ones leave behind.
 func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid, place *guards.Place) {
-	s, segment := place.Slot(), m.log.Current().Segment(self)
+	s := place.Slot()
 	switch tenant := s.Tenant(); {
-	case hasSlot(segment, tenant, self):
+	case tenant.Owner() == self || m.log.Current().IsOwner(self):
 		d, owner, low, xmax, csn := m.snapshotParts(self)
 		core.SetSnapshot(snap, d, owner, low, xmax, csn)
 	case tenant.Owner() < self && s.Reclaim():
 		m.own(snap, self, s)
 	case m.own(snap, self, m.guards.Owners().Search(place)):
-		segment.NoteOwner(self)
+		m.log.Current().NoteOwner(self)
 	}
 }
 

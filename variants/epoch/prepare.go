@@ -63,7 +63,7 @@ func (m *Manager) allocated(x, next core.Xid) *commitlog.Directory {
 	d := m.log.Current()
 	if !d.Covers(x) { // happens after replay has skipped xids, or if no Begin has extended the log in time
 		if m.extendLate(x); x > core.MaxXid { // extend before the panic, because the last valid xids need a segment
-			panic(core.ErrExhausted) // the counter cannot wrap around: it has 2^63 - 2^60 values left
+			panic(core.ErrExhausted) // the counter cannot wrap around: it has 2^62 - 2^60 values left
 		}
 		// Compact here after a gap: replay may have skipped all the xids at which Begin asks for a compaction.
 		if d = m.log.Current(); d.HasCompletedGap() {

@@ -88,7 +88,9 @@ func TestEveryAllocationCompacts(t *testing.T) {
 				for m.PeekNext() < 40*segment {
 					if replay {
 						observe(t, m, (m.PeekNext()/segment+2)*segment-1)
-						m.sealed.Store(0) // otherwise the replay counts as a scan, and every path takes single xids
+						if cursor, at := m.xids.Cursor(); cursor != nil {
+							cursor.Replace(at, core.None) // a block that replay has sealed makes every path take single xids
+						}
 					}
 					if c.scans {
 						m.OldestRequired()
@@ -114,7 +116,7 @@ func TestReplayCompacts(t *testing.T) {
 	m := With(Options{Segment: 64, Block: 8})
 	limit, peak := m.log.Thresholds.Gaps, uint64(0)
 	for range 20 * limit {
-		observe(t, m, m.PeekNext()+5)
+		observe(t, m, m.PeekNext()+100)
 		m.Snapshot(core.None) // the next gap gets another CSN, so it cannot join this one
 		peak = max(peak, m.log.Usage().Gaps)
 	}

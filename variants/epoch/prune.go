@@ -10,14 +10,17 @@ import (
 // PruneAborted makes the unpinned aborts below an xid count as committed, and returns their number. It
 // takes effect in O(1), and then counts by reading the log from where the last prune stopped. If
 // guards exist, it returns 0, and the prune runs when the last of them is released. A deferred prune
-// occupies 32 bytes. PruneAborted takes the maintenance mutex.
+// occupies 32 bytes. PruneAborted takes the maintenance mutex, unless it finds nothing to do.
 func (m *Manager) PruneAborted(below core.Xid) int {
+	if m.log.IsClean(below) {
+		return 0
+	}
 	m.maintenance.Lock()
 	pruned, done := m.pruneOrDefer(below)
 	m.guards.SetThrottled(false)
 	m.maintenance.Unlock()
 	// Each deferred prune leaves a rule that only compaction removes. Compact here too, in case no Begin does.
-	if done || len(m.log.Current().Prunes().Rules()) > m.log.Thresholds.Rules {
+	if done || m.log.Current().RulesPileUp() {
 		m.log.Compact(&m.guards)
 	}
 	return pruned
@@ -50,7 +53,10 @@ func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
 		}
 	}
 	pruned, rule, mark := m.log.CountPruned(p.Rule())
-	m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+	m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false) })
+	pins := *m.pins()
+	pins.Mark = mark
+	m.setPins(&pins)
 	m.guards.SetWaiting(0)
 	return pruned, true
 }

@@ -15,6 +15,8 @@ func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
 		if w.State() == status.Committed && !s.Reused() { // I13: a reused array has the CSN of another xid
 			return w.CSN()
 		}
+	} else if _, c, w := m.log.Load(x); c != nil && w.State() == status.Committed { // x may be a long transaction
+		return w.CSN()
 	}
 	return 0
 }

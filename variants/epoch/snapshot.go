@@ -30,9 +30,9 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		m.ownedSnapshot(&snap, self, place)
 		return snap
 	}
-	// This is a copy of snapshotParts. Calling that instead makes BenchmarkOps/snapshot take 1.09 times as long.
+	// This is a copy of snapshotParts. Calling that instead makes the workload fresh-snapshot take 1.09 times as long.
 	d, next := m.log.Current(), m.xids.Load()
-	if xmax := max(next.Xid(), 1); xmax < m.log.Low.Due() && !d.GapPending() {
+	if xmax := max(next.Bound(), 1); xmax < m.log.Low.Due() && !d.GapPending() {
 		low := m.log.Low.Load() // I16: load the low mark before reading the clock
 		csn := m.clock.Capture()
 		if m.log.Current() == d && m.xids.Load() == next { // I5: the directory and the allocator were unchanged during the capture
@@ -54,7 +54,7 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 		fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 	}
 	d, next := m.log.Current(), m.xids.Load()
-	if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+	if xmax = max(next.Bound(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
 		low = m.log.Low.Load() // I16: load the low mark before reading the clock
 		csn = m.clock.Capture()
 		if m.log.Current() == d && m.xids.Load() == next { // I5: the directory and the allocator were unchanged during the capture
@@ -104,6 +104,7 @@ func (m *Manager) handedOut(x core.Xid) (handedOut, finished bool) {
 func (m *Manager) capture() (d *commitlog.Directory, xmax core.Xid, csn uint64) {
 	d, next := m.log.Current(), m.xids.Load()
 	for {
+		m.log.CompleteStep(next) // I25
 		csn = m.clock.Capture()
 		d2, next2 := m.log.Current(), m.xids.Load()
 		if d2 == d && next2 == next && d.SeesPendingGap(next.Xmax(), csn) {

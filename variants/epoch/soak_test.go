@@ -120,6 +120,9 @@ func soakEnds(m *Manager, guards uint64) error {
 	if _, excluded := m.CheckpointExcluded(); slices.ContainsFunc(excluded, func(x core.Xid) bool { return m.Status(x) != core.Reserved }) {
 		return fmt.Errorf("at the end a checkpoint leaves out %v", excluded)
 	}
+	if n := m.log.Usage().Long; n != 0 {
+		return fmt.Errorf("at the end the log lists %d long transactions", n)
+	}
 	slots := 4*guards + 2*uint64(placesFor(runtime.GOMAXPROCS(0)))
 	for _, c := range m.Counters() {
 		most, bounded := map[string]uint64{

@@ -57,9 +57,9 @@ func (m *Manager) statusSlow(x core.Xid) core.Status {
 }
 
 // loadAllocated is [commitlog.Log.Load], and also reports whether x was allocated. It reads the
-// allocator first, so that it finds every gap that the allocator has jumped over (I9).
+// allocator first, so that it finds every gap that the allocator has jumped over (I9), and every step (I25).
 func (m *Manager) loadAllocated(x core.Xid) (s *commitlog.Segment, c *status.Cell, w status.Word, allocated bool) {
-	allocated = x < m.PeekNext()
+	allocated = x < m.log.PeekNext()
 	s, c, w = m.log.Load(x)
 	return s, c, w, allocated
 }

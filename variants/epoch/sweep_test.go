@@ -85,7 +85,7 @@ func TestPrunePassesIdleBlock(t *testing.T) {
 	commit(t, m, 1000)
 	x := m.AllocateCommitted()
 	m.PruneAborted(x)
-	if first := m.log.Current().Prunes().Mark.First(); first != x {
+	if first := m.pins().Mark.First(); first != x {
 		t.Errorf("the next prune starts at xid %d, want %d", first, x)
 	}
 }

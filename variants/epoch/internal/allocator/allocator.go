@@ -34,17 +34,24 @@ type Allocator struct {
 	unpadded  []Cursor // in place of cursors, after Unpad
 	_         [56]byte
 	next      atomic.Uint64 // a Position, which every snapshot reads
-	_         [120]byte
+	wasted    atomic.Uint64 // see Waste
+	_         [112]byte
 }
 
-// A Position is a value of the allocator's counter: the next xid, and in the top bit a parity that
-// each Jump flips. No Position recurs.
+// A Position is a value of the allocator's counter: the next xid, in the top bit a parity that
+// each Jump flips, and below that a flag that lasts from Step to EndStep. No Position recurs.
 type Position uint64
 
-const parity = 1 << 63
+const parity, stepping = 1 << 63, 1 << 62
 
 // Xid returns the next xid. It is None at first, and exceeds MaxXid once xids are exhausted.
-func (p Position) Xid() core.Xid { return core.Xid(p &^ parity) }
+func (p Position) Xid() core.Xid { return core.Xid(p &^ (parity | stepping)) }
+
+// Stepping reports whether a step is under way.
+func (p Position) Stepping() bool { return p&stepping != 0 }
+
+// Bound is Xid, but exceeds MaxXid during a step. So a fast path that compares it with an xid needs no other check.
+func (p Position) Bound() core.Xid { return core.Xid(p &^ parity) }
 
 // Xmax is Xid, limited to the range from 1 to MaxXid+1.
 func (p Position) Xmax() core.Xid { return max(min(p.Xid(), core.MaxXid+1), 1) }
@@ -107,10 +114,18 @@ func (a *Allocator) realign(p Position) bool {
 
 // Jump moves the counter from p to just after the given xid, and flips its parity. It fails if the counter is no longer
 // at p.
-func (a *Allocator) Jump(p Position, last core.Xid) bool {
-	ok := a.next.CompareAndSwap(uint64(p), uint64(last+1)|uint64(^p&parity))
-	if ok {
-		a.tally.Add(counter.JumpedXids, (uint64(last)|a.blockMask)-(uint64(p.Xid()-1)|a.blockMask))
+func (a *Allocator) Jump(p Position, last core.Xid) bool { return a.skip(p, last, ^p&parity) }
+
+// Step is Jump, but keeps the parity and sets the flag instead.
+func (a *Allocator) Step(p Position, last core.Xid) bool { return a.skip(p, last, p&parity|stepping) }
+
+// EndStep clears the flag that Step has set.
+func (a *Allocator) EndStep() { a.next.Add(^uint64(stepping - 1)) }
+
+func (a *Allocator) skip(p Position, last core.Xid, flags Position) bool {
+	ok := a.next.CompareAndSwap(uint64(p), uint64(last+1)|uint64(flags))
+	if n := (uint64(last) | a.blockMask) - (uint64(p.Xid()-1) | a.blockMask); ok && n != 0 {
+		a.tally.Add(counter.JumpedXids, n)
 	}
 	return ok
 }
@@ -132,6 +147,15 @@ func (a *Allocator) near() core.Xid { return core.Xid(a.blockMask+3) / 4 }
 func (a *Allocator) IsClose(next, scanned core.Xid) bool {
 	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, a.count()-7))
 }
+
+// NoteWaste records that a block would be wasted now, although no scan's result is close to the counter.
+func (a *Allocator) NoteWaste() { a.wasted.Store(uint64(a.PeekNext())) }
+
+// Waste returns the next xid at the latest call of NoteWaste, or None.
+func (a *Allocator) Waste() core.Xid { return core.Xid(a.wasted.Load()) }
+
+// WastesNow reports whether the counter is still close to that xid.
+func (a *Allocator) WastesNow() bool { return a.IsClose(a.PeekNext(), max(a.Waste(), 1)) }
 
 // SealedEarly is called when a cursor's xid x could not be taken. It reports whether the cursor was never filled, or
 // had used at most about a quarter of its block.

@@ -17,13 +17,13 @@ const noXid = core.Xid(1<<64 - 1)
 // CountPruned also returns r with its range narrowed to those aborts, and a mark that tells the next prune where to
 // read. The caller holds the maintenance mutex.
 func (l *Log) CountPruned(r prunes.Rule) (n int, narrowed prunes.Rule, mark prunes.Mark) {
-	mark = l.Current().prunes.Mark
+	mark = l.Current().prunes.Pins().Mark
 	limit := min(r.Below, l.xids.PeekNext()) // the prune is decided, so every abort that it covers is below limit
 	from, below, open := limit, core.None, limit
 	count := func(first core.Xid, set, csn uint64) {
 		x := first + core.Xid(bits.TrailingZeros64(set))
 		if csn == r.CSN {
-			n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
+			n, from, below = n+bits.OnesCount64(set), min(from, x), max(below, first+core.Xid(bits.Len64(set)))
 		}
 		for ; csn == clock.Never && set != 0; set &= set - 1 {
 			if x = first + core.Xid(bits.TrailingZeros64(set)); !r.Pinned(x) {
@@ -65,7 +65,7 @@ func (l *Log) PrunedSince(csn uint64) bool {
 // for the xid first+i.
 type abortVisitor func(first core.Xid, set, csn uint64)
 
-// eachAbort visits the aborts in [from, to) in ascending order. It pushes unfinished words, so that they finish above
+// eachAbort visits the aborts in [from, to). It pushes unfinished words, so that they finish above
 // the CSN pushTo. It returns the first unfinished xid, or noXid.
 func (l *Log) eachAbort(from, to core.Xid, pushTo uint64, visit abortVisitor) core.Xid {
 	open := noXid
@@ -82,6 +82,20 @@ func (l *Log) eachAbort(from, to core.Xid, pushTo uint64, visit abortVisitor) co
 			}
 			return stop == end
 		})
+		open = min(open, d.longAborts(start, from, pushTo, visit))
+	}
+	return open
+}
+
+// longAborts does the work of eachAbort for the long transactions.
+func (d *Directory) longAborts(from, to core.Xid, pushTo uint64, visit abortVisitor) core.Xid {
+	open := noXid
+	for _, t := range d.longIn(from, to) {
+		if w := d.log.words.LoadAndPush(&t.cell, pushTo); w.State() == status.Aborted {
+			visit(t.xid, 1, d.prunes.PrunedAt(t.xid, w.CSN(), 0))
+		} else if w.Unfinished() {
+			open = min(open, t.xid)
+		}
 	}
 	return open
 }
@@ -145,10 +159,10 @@ func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pu
 		y := x + core.Xid(i)
 		switch c := &array[d.offset(y)]; {
 		case !l.unused(y, words[i]):
-			words[i] = l.words.LoadAndPush(c, pushTo) // I1: push, because a concurrent Rollback may have obtained its CSN already
+			words[i] = l.loadAndPush(s, c, pushTo) // I1: push, because a concurrent Rollback may have obtained its CSN already
 		case y+l.xids.InUse() < next && !s.Reused(): // y is in an abandoned block, and the array was not reused (I13)
 			l.words.Seal(c, words[i], &run) // seal y, or every later prune would have to scan from y again
-			words[i] = l.words.LoadAndPush(c, pushTo)
+			words[i] = l.loadAndPush(s, c, pushTo)
 		}
 		if w := words[i]; w.State() == status.Aborted {
 			set, last = set|1<<i, max(last, w.CSN())

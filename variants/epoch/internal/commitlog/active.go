@@ -16,8 +16,8 @@ func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
 	return x
 }
 
-// SealBelow seals the reserved xids in [from, limit), which are allocated. It reports whether it found any.
-func (l *Log) SealBelow(from, limit core.Xid) (found bool) {
+// SealBelow seals the reserved xids in [from, limit), which are allocated.
+func (l *Log) SealBelow(from, limit core.Xid) {
 	for from < limit {
 		var run status.SealRun
 		start := from
@@ -30,18 +30,19 @@ func (l *Log) SealBelow(from, limit core.Xid) (found bool) {
 			}
 			for w := status.Word(c.Load()); l.unused(x, w) && !s.Reused(); w = status.Word(c.Load()) {
 				l.words.Seal(c, w, &run)
-				found = true
 			}
 			return true
 		})
 	}
-	return found
 }
 
-// FirstActive scans from x toward limit, for at most one array. It returns the first active xid and
+// FirstActive scans from x toward limit, for at most one array or long transaction. It returns the first active xid and
 // true, or else the xid at which the scan must continue with the current directory.
 func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool) {
 	from, to, _ := d.skip(x, limit, clock.Never-1)
+	if long := d.longFrom(x); len(long) > 0 && long[0].xid < to {
+		from, to = min(from, long[0].xid), long[0].xid+1
+	}
 	l := d.log
 	found = to
 	var run status.SealRun
@@ -52,7 +53,7 @@ func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool)
 			return false
 		}
 		for c != nil {
-			w := status.Word(c.Load())
+			c, w := s.Follow(c)
 			if !w.Unfinished() {
 				return true // x has finished, even if the array was reused and w is another xid's
 			}
@@ -70,7 +71,8 @@ func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool)
 			}
 		}
 		// x is active. If it has no cell, its Begin had not returned when d was loaded (I4). The xids below x had all
-		// finished by then: none of them is in an array, because the scanned range ends with the first array.
+		// finished by then: none of them is in an array, because the scanned range ends with the first array or long
+		// transaction.
 		found, active = x, true
 		return false
 	})
@@ -90,14 +92,14 @@ func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid
 			oldest, active, known = x, true, l.xids.IsFirst(x)
 			return false
 		}
-		w := status.Word(c.Load())
+		c, w := s.Follow(c)
 		for w.Unfinished() && !s.Reused() {
 			if l.unused(x, w) {
 				l.words.Seal(c, w, &run)
 			} else if l.words.Push(c, w, csn) { // I1: x finishes after the snapshot
 				break
 			}
-			w = status.Word(c.Load())
+			c, w = s.Follow(c)
 		}
 		later := w.Unfinished() || w.State() != status.Sealed && w.CSN() > csn
 		known = !s.Reused() && !(later && w.State() == status.Pruned)

@@ -34,6 +34,10 @@ func (d *Directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible 
 				break
 			}
 		}
+		if n := d.committedPrefix(&p, rows[i:], visible[i:]); n > 0 {
+			i += n - 1
+			continue
+		}
 		created, known := d.includes(&p, rows[i].Xmin)
 		deleted := false
 		if known && created && rows[i].Xmax != core.None {
@@ -101,6 +105,28 @@ func (d *Directory) fastPrefix(p *probe, rows []core.Version, visible []bool) in
 			}
 		}
 		visible[n] = false
+	}
+	return len(rows)
+}
+
+// committedPrefix is fastPrefix for the leading rows whose xids have all clearly committed. It also reads the older
+// segments, which would slow that loop down.
+func (d *Directory) committedPrefix(p *probe, rows []core.Version, visible []bool) int {
+	visible = visible[:len(rows)]
+	for n := range rows {
+		for x, deleter := rows[n].Xmin, rows[n].Xmax; ; x, deleter = deleter, core.None {
+			if i := uint64(x) >> (d.shift & 63); i < d.base {
+				if !d.older.get(i).lacksAbort(x, d.shift) || d.mayBeLong(x) { // as in lookupOlder
+					return n
+				}
+			} else if _, c := d.Recent(x); c == nil || !status.Word(c.Load()).CommittedBy(p.csn) {
+				return n
+			}
+			if deleter == core.None {
+				break
+			}
+		}
+		visible[n] = rows[n].Xmax == core.None
 	}
 	return len(rows)
 }

@@ -29,6 +29,7 @@ type compaction struct {
 	budget   int    // the work that the current part may still do; see sizes.For
 	oldGuard bool   // a guard still needs a frame from an earlier compaction
 	changes  []change
+	adopted  []long      // the long transactions of the segments that it compacts
 	unused   []*frameRef // dropped frames, which are freed once the changes are installed
 	scratch  []uint64    // a buffer for the bits of a frame
 }
@@ -46,6 +47,7 @@ func (l *Log) Compact(g *guards.Table) {
 	// directory then has the rule of every prune that a released guard has run.
 	c := compaction{oldest: g.Oldest()}
 	c.d = l.Current()
+	l.PeekNext() // I25: scanArray must not seal the xids of a step
 	d, next := c.d, *c.d
 	var completed int
 	next.sweep, completed = c.sweep()
@@ -55,6 +57,7 @@ func (l *Log) Compact(g *guards.Table) {
 	c.dropped = max(c.dropped, d.lastGapCSN(c.oldest))
 
 	next.compactions++
+	c.listLong(&next)
 	next.dropped = max(d.dropped, c.dropped)
 	next.replace(c.changes)
 	next.settled = next.firstUncommitted(next.afterScanned(next.upToLow(d.settled)), l.xids.PeekNext())
@@ -106,6 +109,7 @@ func (c *compaction) install(next *Directory, completed int, g *guards.Table) bo
 		}
 		next.prunes = d.prunes
 		next.prunes.Drop(completed)
+		next.rulesLeft = len(next.prunes.Rules())
 		if l.dir.CompareAndSwap(d, next) {
 			return true
 		}

@@ -12,8 +12,8 @@ import (
 // A Directory is one immutable version of the log's structure; only the words in its arrays change.
 // It is the [core.View] of the snapshots that were captured while it was current.
 //
-// An xid without a word in an array is in a gap, beyond the end (I4), in a compacted segment, or in
-// a segment that was dropped because all of it counts as committed.
+// An xid without a word in an array is in a gap, beyond the end (I4), a [long] transaction, in a compacted
+// segment, or in a segment that was dropped because all of it counts as committed.
 //
 // The newest segments, which most lookups need, are in a slice. The older ones are in a trie, so
 // that a copy stays cheap however many segments guards and aborts keep.
@@ -34,9 +34,12 @@ type Directory struct {
 	prunes prunes.List
 
 	// Only compaction changes these.
+	long        []long // ascending; none of their segments has an array
+	longFilter  bitmap // has their xids, modulo its size
 	compactions uint64 // how many compactions were installed
 	resume      uint64 // the index in the trie at which the next compaction starts
 	dropped     uint64 // the largest CSN that a compaction has dropped
+	rulesLeft   int    // how many rules the last compaction has left
 	sweep       *sweep // the unfinished sweep, or nil
 }
 
@@ -51,6 +54,11 @@ func (d *Directory) Dropped() uint64 { return d.dropped }
 
 // Prunes returns the prunes of d. The caller must not change them.
 func (d *Directory) Prunes() *prunes.List { return &d.prunes }
+
+// RulesPileUp reports whether the rules have more than doubled since the last compaction, by more than a few.
+func (d *Directory) RulesPileUp() bool {
+	return len(d.prunes.Rules()) > 2*d.rulesLeft+d.log.Thresholds.Rules
+}
 
 // Covers reports whether x is below the end of the last segment.
 func (d *Directory) Covers(x core.Xid) bool { return x < d.end() }
@@ -96,15 +104,15 @@ func (d *Directory) Recent(x core.Xid) (*Segment, *status.Cell) {
 	return nil, nil
 }
 
-// Load returns the segment, the cell and the word of x. The cell is nil if x is not in an array, or lies in a gap that
-// the array does not show yet. Load then makes up an equivalent word: Committed in a gap or a dropped segment, the
-// summary's word in a compacted segment, and Reserved beyond the end. If the segment reports Reused afterwards, the
-// word may be another xid's.
+// Load returns the segment, the cell and the word of x. The cell is nil if x is neither in an array nor long, or lies in
+// a gap that the array does not show yet. Load then makes up an equivalent word: Committed in a gap or a dropped segment,
+// the summary's word in a compacted segment, and Reserved beyond the end. If the segment reports Reused afterwards, the
+// word may be another xid's. Otherwise it is not Moved.
 func (d *Directory) Load(x core.Xid) (*Segment, *status.Cell, status.Word) {
 	s := d.Segment(x)
 	c := d.Cell(s, x)
 	if c != nil {
-		if w := status.Word(c.Load()); !w.Unfinished() || d.Gapless() {
+		if w := status.Word(c.Load()); !w.Unfinished() || d.Gapless() && w.State() != status.Moved {
 			return s, c, w
 		}
 	}
@@ -112,11 +120,15 @@ func (d *Directory) Load(x core.Xid) (*Segment, *status.Cell, status.Word) {
 }
 
 func (d *Directory) loadSlow(x core.Xid, s *Segment, c *status.Cell) (*Segment, *status.Cell, status.Word) {
+	if t := d.longAt(x); t != nil {
+		return nil, &t.cell, t.load()
+	}
 	switch g := d.gapAt(x); {
 	case g != nil:
 		return nil, nil, status.New(status.Committed, d.log.csnOf(g))
 	case c != nil:
-		return s, c, status.Word(c.Load())
+		c, w := s.Follow(c)
+		return s, c, w
 	case s != nil:
 		return s, nil, s.summary.word(s.position(x, d.shift))
 	case x >= d.end():
@@ -153,19 +165,24 @@ func (d *Directory) spans(from, to core.Xid, withCSNs bool, onGap func(*gap) boo
 	}
 }
 
-// cells calls yield for each xid in [from, to) that is in an array, or beyond the directory's end.
+// cells calls yield for each xid in [from, to) that is in an array, long, or beyond the directory's end.
 func (d *Directory) cells(from, to core.Xid, yield func(core.Xid, *Segment, *status.Cell) bool) {
-	d.spans(from, to, true, nil, func(s *Segment, x, end core.Xid) bool {
-		if s != nil && s.compacted() {
-			return true
+	for long, more := d.longIn(from, to), true; more; from, long = long[0].xid+1, long[1:] {
+		limit := to
+		if len(long) > 0 {
+			limit = long[0].xid
 		}
-		for ; x < end; x++ {
-			if !yield(x, s, d.Cell(s, x)) {
-				return false
+		d.spans(from, limit, true, nil, func(s *Segment, x, end core.Xid) bool {
+			for ; more && x < end && (s == nil || !s.compacted()); x++ {
+				more = yield(x, s, d.Cell(s, x))
 			}
+			return more
+		})
+		if len(long) == 0 {
+			return
 		}
-		return true
-	})
+		more = more && yield(limit, nil, &long[0].cell)
+	}
 }
 
 // afterDropped returns the xid at which a scan resumes if the segment of x was dropped: the start of the next segment

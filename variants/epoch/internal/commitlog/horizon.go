@@ -37,15 +37,36 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 			return h
 		}
 	}
-	for {
+	for _, t := range d.longFrom(h.Xid) {
+		if t.xid >= limit {
+			break
+		}
+		if h = d.advance(h, t.xid, oldest); h.Xid < t.xid {
+			return h
+		}
+		switch w := l.resolved(nil, &t.cell); {
+		case w.Unfinished() || w.State() == status.Committed && w.CSN() > oldest:
+			return h
+		case w.State() == status.Committed:
+			h.CSN = max(h.CSN, w.CSN())
+		}
+		h.Xid++
+	}
+	return d.advance(h, limit, oldest)
+}
+
+// advance is Advance for a range without long transactions.
+func (d *Directory) advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
+	for h.Xid < limit {
 		// The CSN that skip returns may be too high: it may be that of an abort, or of an xid above the limit. RetainSnapshot
 		// then refuses more snapshots than necessary, but only ones that it would also refuse after a compaction (I14).
 		from, to, passed := d.skip(h.Xid, limit, oldest)
 		h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
-		if h.Xid < to || to == limit {
-			return h
+		if h.Xid < to {
+			break
 		}
 	}
+	return h
 }
 
 // advanceByWords is Advance, but reads each word of a frame instead of skipping the frame. It does skip segments with
@@ -81,8 +102,8 @@ func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Hor
 				continue
 			}
 			w := status.Word(c.Load())
-			if w.Linked() {
-				w = l.words.Resolve(c, w)
+			if w.Indirect() {
+				w = l.resolved(s, c)
 			}
 			for l.unused(x, w) && !s.Reused() {
 				l.words.Seal(c, w, &run)

@@ -84,3 +84,17 @@ func TestYieldToAllocators(t *testing.T) {
 		}
 	}
 }
+
+// TestRunModel checks that a run of commits reports its largest CSN, wherever in the run that is.
+func TestRunModel(t *testing.T) {
+	for newest := range 24 {
+		array := make([]status.Cell, 32)
+		for i := range array[:28] {
+			array[i].Store(uint64(status.New(status.Committed, 5+uint64(i%2))))
+		}
+		array[newest].Store(uint64(status.New(status.Committed, 9)))
+		if n, csn := committedRun(array); n != 24 || csn != 9 {
+			t.Errorf("with the newest commit at %d, the run has %d words up to CSN %d", newest, n, csn)
+		}
+	}
+}

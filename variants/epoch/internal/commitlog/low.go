@@ -39,6 +39,22 @@ func (l *Log) AdvanceLow(due core.Xid) {
 	}
 }
 
+// IsClean reports whether a prune has nothing to do: every xid below its limit counts as committed, and nothing is left
+// to compact. It may miss that. The former stays true, so such a prune need not be deferred.
+func (l *Log) IsClean(below core.Xid) bool {
+	d, next := l.Current(), l.xids.PeekNext()
+	if below > next || uint64(next)>>d.shift > d.base || d.older.root != nil && d.older.root.withCSNs > 0 ||
+		len(d.prunes.Rules()) > 0 || !d.Gapless() || len(d.longIn(core.None, below)) > 0 {
+		return false
+	}
+	low := max(l.Low.Load(), d.settled)
+	if low < below {
+		low = d.firstUncommitted(low, below)
+		l.Low.xid.Store(uint64(low))
+	}
+	return low >= below
+}
+
 // catchUp makes the next snapshot move the low mark ahead of schedule, if xids below the caller's xmax were allocated
 // since the last move. Otherwise the mark would stay stale while writers pause.
 func (m *LowMark) catchUp(xmax core.Xid) {
@@ -66,8 +82,8 @@ func (d *Directory) upToLow(x core.Xid) core.Xid {
 
 // firstUncommitted returns the first xid in [from, to) that does not count as committed, or to.
 func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
-	first := to
-	d.spans(from, to, false, nil, func(s *Segment, x, end core.Xid) bool {
+	first := d.firstUncommittedLong(from, to)
+	d.spans(from, first, false, nil, func(s *Segment, x, end core.Xid) bool {
 		switch {
 		case s == nil:
 		case s.compacted():
@@ -84,8 +100,8 @@ func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
 				if w == last && w != 0 {
 					continue // commits with no snapshot between them have equal words
 				}
-				if w.Linked() {
-					w = d.log.words.Resolve(c, w)
+				if w.Indirect() {
+					w = d.log.resolved(s, c)
 				}
 				if !w.CountsAsCommitted() {
 					break
@@ -102,6 +118,16 @@ func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
 		return x == end
 	})
 	return first
+}
+
+// firstUncommittedLong is firstUncommitted for the long transactions alone.
+func (d *Directory) firstUncommittedLong(from, to core.Xid) core.Xid {
+	for _, t := range d.longIn(from, to) {
+		if !d.log.resolved(nil, &t.cell).CountsAsCommitted() {
+			return t.xid
+		}
+	}
+	return to
 }
 
 // committedRun returns how many leading words are Committed, rounded down to whole cache lines, and their largest CSN.

@@ -72,6 +72,7 @@ func newModel(t *testing.T, seed uint64) *model {
 	c := Config{Segment: m.oneOf(4, 4, 4, 8, 8, 16, 32, 256), Fan: m.oneOf(2, 4), Recycle: !m.oneIn(3)}
 	c.Thresholds = sizes.For(c.Segment)
 	c.SweepBudget, c.Rules = m.oneOf(1, 200, 5000), m.oneOf(1, 2, 16)
+	c.Long, c.MostLong = m.oneOf(1, 4), m.oneOf(2, 100, 100)
 	m.log = newLogWith(m.oneOf(1, 2), c)
 	m.table.Init(m.log.clock, 1, 0, placement.ByStack, nil, nil)
 	return m
@@ -89,7 +90,7 @@ func (m *model) run() {
 	for range 12 {
 		mix := []func(){m.compact, m.checkSnapshot, m.checkScans}
 		for _, op := range []func(){
-			m.begin, m.finishSome, m.burst, m.jump, m.capture, m.retain, m.release, m.pin, m.prune, m.prune, m.compact,
+			m.begin, m.beginRunning, m.finishSome, m.burst, m.jump, m.capture, m.retain, m.release, m.pin, m.prune, m.prune, m.compact,
 		} {
 			mix = append(mix, slices.Repeat([]func(){op}, m.oneOf(0, 1, 4))...)
 		}
@@ -107,6 +108,15 @@ func (m *model) begin() {
 	m.log.xids.Align(after)
 	m.grow(outcome{})
 	m.opened(max(start, 1))
+}
+
+// beginRunning also marks the word, so that a compaction may move it.
+func (m *model) beginRunning() {
+	m.begin()
+	x := m.open[len(m.open)-1]
+	m.log.Extend(x)
+	_, c, w := m.log.Load(x)
+	c.Store(uint64(w.Begun()))
 }
 
 // grow gives this outcome to the newly allocated xids.
@@ -223,13 +233,13 @@ func (m *model) pin() {
 	if m.nextStep != nil {
 		return
 	}
-	x, change := m.first(m.upTo(m.next()), m.next(), outcome.aborted), 1
+	x, pins := m.first(m.upTo(m.next()), m.next(), outcome.aborted), m.log.Current().prunes.Pins()
 	if len(m.pins) > 0 && m.oneIn(2) {
-		x, change, m.pins = m.pins[0], -1, m.pins[1:]
+		pins, m.pins = pins.Without(m.pins[0]), m.pins[1:]
 	} else {
-		m.pins = append(m.pins, x)
+		pins, m.pins = pins.With(x), append(m.pins, x)
 	}
-	m.log.UpdatePrunes(func(l *prunes.List) { l.AddPins(x, change) })
+	m.log.UpdatePrunes(func(l *prunes.List) { l.SetPins(pins) })
 }
 
 // prune defers a new prune, starts one, or takes the next step of the one that is under way.
@@ -260,7 +270,7 @@ func (m *model) prune() {
 func (m *model) decide(parts ...prune) {
 	p, want := m.log.Current().prunes.Pending(), 0
 	p.Decide(p.Load(), m.log.clock.Fence())
-	rule, mark := p.Rule(), m.log.Current().prunes.Mark
+	rule, pins := p.Rule(), *m.log.Current().prunes.Pins()
 	for _, part := range parts {
 		for x := range part.below {
 			o := &m.outcomes[x]
@@ -270,7 +280,7 @@ func (m *model) decide(parts ...prune) {
 		}
 	}
 	finish := func() {
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.SetPins(&pins) })
 		for _, part := range parts {
 			if part.guard != nil {
 				part.guard.Release()
@@ -280,7 +290,7 @@ func (m *model) decide(parts ...prune) {
 	}
 	count := func() {
 		var got int
-		if got, rule, mark = m.log.CountPruned(rule); got != want {
+		if got, rule, pins.Mark = m.log.CountPruned(rule); got != want {
 			m.Fatalf("the prune at %d counts %d aborts, want %d", rule.CSN, got, want)
 		}
 		m.nextStep = finish
@@ -425,5 +435,6 @@ func (m *model) shrunk() bool {
 			return false
 		}
 	}
-	return len(d.prunes.Rules()) == 0
+	visible := func(t long) bool { return m.outcomes[t.xid].visible != clock.Never }
+	return len(d.prunes.Rules()) == 0 && !slices.ContainsFunc(d.long, visible)
 }

@@ -32,6 +32,9 @@ func (l *Log) reuse(freed []*Segment) {
 		if l.spares.Load().len() == l.Thresholds.Spares {
 			return
 		}
+		if s.scan.moved.Load() != nil {
+			continue // I24
+		}
 		if initial == 0 {
 			initial = status.New(status.Reserved, l.clock.Fence())
 		}

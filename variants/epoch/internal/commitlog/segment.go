@@ -49,8 +49,8 @@ func (s *Segment) TryBegin(x core.Xid) bool {
 	return s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.initial), uint64(s.initial.Begun()))
 }
 
-// NoteOwner records that x has a slot for its snapshots. It does nothing unless s, which may be nil, has the word of x.
-func (s *Segment) NoteOwner(x core.Xid) {
+// noteOwner does the work of [Directory.NoteOwner] if s, which may be nil, has the word of x.
+func (s *Segment) noteOwner(x core.Xid) {
 	if !s.Has(x) {
 		return
 	}
@@ -86,12 +86,17 @@ func (s *Segment) hasCSNs() bool { return s.array != nil || s.summary.frame != n
 // bitmapOnly reports whether s, which may be nil, has dropped its CSNs. No guard is older than any of them.
 func (s *Segment) bitmapOnly() bool { return s != nil && s.compacted() && s.summary.frame == nil }
 
+// lacksAbort reports whether s was dropped, or is compacted and has no abort of x.
+func (s *Segment) lacksAbort(x core.Xid, shift uint) bool {
+	return s == nil || s.summary != nil && !s.summary.aborted.has(s.position(x, shift))
+}
+
 // position returns the position of x in the summary of s.
 func (s *Segment) position(x core.Xid, shift uint) uint64 {
 	return uint64(x) & (1<<((shift+uint(s.merged))&63) - 1)
 }
 
-// A summary is what remains of a segment whose transactions have all finished.
+// A summary is what remains of a segment whose transactions have all finished, apart from the [long] ones.
 //
 // While a guard is older than one of their CSNs, the summary keeps all words, compressed in a frame. After that,
 // guards need only the set of aborts. An unguarded snapshot may be older, but still gets an answer if its CSN is

@@ -13,10 +13,13 @@ import (
 // A scan records how far compactions have read an array, so that each one resumes where the last one stopped.
 // Concurrent compactions share it, and may overwrite each other's progress: every stored value is valid.
 type scan struct {
-	progress atomic.Uint64 // twice the number of leading finished words, plus 1 if one is Aborted
+	progress atomic.Uint64 // twice the number of leading finished or Moved words, plus 1 if one is Aborted
 	max      atomic.Uint64 // at least the largest CSN of the scanned words, as they were when they were scanned
 	filled   atomic.Uint64 // below this xid, the words inside gaps are Committed
 	sweeps   atomic.Int64  // how many sweeps may be about to write to the array
+
+	moved     atomic.Pointer[[]long] // the cells that Moved words may name; it only grows (I24)
+	recountAt atomic.Uint64          // moveOpen waits for this number of compactions
 }
 
 func (s *scan) load() (finished int, aborts bool) {
@@ -33,16 +36,19 @@ func (s *scan) store(finished int, aborts bool, newest uint64) {
 	s.progress.Store(p)
 }
 
-// compactArray replaces the array of s by a summary, if all its transactions have finished.
+// compactArray replaces the array of s by a summary, if all its transactions have finished or can be moved.
 func (c *compaction) compactArray(s *Segment) {
 	if !c.d.Gapless() {
 		c.d.fillGaps(s) // otherwise scanArray would mistake the xids inside gaps for unused ones, and seal them
 	}
 	finished, aborts, newest := c.scanArray(s)
-	switch {
-	case finished < len(s.array) || newest > c.oldest && c.young(s):
+	if finished < len(s.array) && status.Word(s.array[finished].Load()).Running() && c.moveOpen(s) {
+		finished, aborts, newest = c.scanArray(s)
+	}
+	if finished < len(s.array) || newest > c.oldest && c.young(s) {
 		return
-	case !aborts && newest <= c.oldest:
+	}
+	if c.adopt(s); !aborts && newest <= c.oldest {
 		c.dropped = max(c.dropped, newest)
 		c.replace(s.first, summary{})
 		return
@@ -67,7 +73,7 @@ func (c *compaction) young(s *Segment) bool {
 	return uint64(s.first)>>c.d.shift+kept >= uint64(c.d.end())>>c.d.shift-1
 }
 
-// scanArray continues the scan of s. It returns how many leading words are finished, whether one of
+// scanArray continues the scan of s. It returns how many leading words are finished or Moved, whether one of
 // them is Aborted, and their largest CSN.
 func (c *compaction) scanArray(s *Segment) (i int, aborts bool, newest uint64) {
 	d := c.d
@@ -93,6 +99,9 @@ func (c *compaction) scanArray(s *Segment) (i int, aborts bool, newest uint64) {
 		if x := s.first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.log.unused(x, w) && !s.Reused() {
 			d.log.words.Seal(cell, w, &run)
 			w = status.Word(cell.Load())
+		}
+		if w.State() == status.Moved {
+			continue
 		}
 		if w.Unfinished() {
 			break
@@ -120,6 +129,9 @@ func (c *compaction) summarize(s *Segment, withFrame bool) (sum summary, covered
 		for i := range words {
 			x := s.first + core.Xid(start+i)
 			w := status.Word(s.array[d.offset(x)].Load())
+			if w.State() == status.Moved {
+				w = status.New(status.Committed, 0)
+			}
 			words[i], sum.max = w, max(sum.max, w.CSN())
 			if w.State() != status.Aborted {
 				sum.min = min(sum.min, w.CSN())
@@ -147,8 +159,8 @@ func (c *compaction) summarize(s *Segment, withFrame bool) (sum summary, covered
 // reads each word once.
 func (d *Directory) afterScanned(x core.Xid) core.Xid {
 	if _, s := d.next(uint64(x)>>d.shift, false); s != nil && !s.compacted() && d.stride == 1 {
-		if finished, aborts := s.scan.load(); !aborts {
-			return max(x, s.first+core.Xid(finished))
+		if finished, aborts := s.scan.load(); !aborts && s.scan.moved.Load() == nil { // I24: the list precedes a Moved word
+			return d.firstUncommittedLong(x, max(x, s.first+core.Xid(finished)))
 		}
 	}
 	return x

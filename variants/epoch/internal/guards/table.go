@@ -198,9 +198,17 @@ func (t *Table) first(now uint64, scope scope) uint64 {
 // holds the maintenance mutex.
 func (t *Table) List() (csns []uint64, now uint64) {
 	now = t.clock.Now() // I7: read the clock before the slots
-	for _, s := range t.all() {
-		if csn := s.protects(s.inspect(now), forHorizon); csn < now {
-			csns = append(csns, csn)
+	slots := t.all()
+	for i, s := range slots {
+		w := s.word.Load()
+		if w != free && w&announced == 0 { // most slots need no call
+			w = s.inspect(now)
+		}
+		if w&announced != 0 && w>>stateBits < now {
+			if csns == nil {
+				csns = make([]uint64, 0, len(slots)-i)
+			}
+			csns = append(csns, w>>stateBits)
 		}
 	}
 	return csns, min(now, t.OldestOwned(now))

@@ -66,13 +66,13 @@ func (v *version) step(rng *rand.Rand, now uint64) {
 		l.Finish(p.Rule(), op%2 == 0)
 	case op < 5:
 		x &^= 3 // Only a few xids get pins, so that each is pinned and unpinned often.
-		pins, change := *l, 1
-		if v.pins[x] > 0 && op > 1 {
-			change = -1
+		if x++; v.pins[x] > 0 && op > 1 {
+			l.SetPins(l.Pins().Without(x))
+			v.pins[x]--
+		} else {
+			l.SetPins(l.Pins().With(x))
+			v.pins[x]++
 		}
-		pins.AddPins(x, change)
-		l.CopyPins(&pins)
-		v.pins[x] += change
 	case op < 9:
 		l.Defer(x+1, now)
 		v.deferred = append(v.deferred, deferral{below: x + 1, csn: now})
@@ -100,6 +100,10 @@ func (v *version) prunedAt(x core.Xid, abort uint64) uint64 {
 func (v *version) check(rng *rand.Rand, now uint64) error {
 	from := core.Xid(rng.IntN(modelXids))
 	end, last := min(from+1+core.Xid(rng.IntN(6)), modelXids), now+1-rng.Uint64N(min(now, 60))
+	oldest := core.Xid(slices.IndexFunc(v.pins[:], func(n int) bool { return n > 0 })) // -1 becomes NoPin
+	if pins := v.list.Pins(); pins.Count(from) != v.pins[from] || pins.Oldest() != oldest {
+		return fmt.Errorf("%d has %d pins and the oldest is %d, want those of %v", from, pins.Count(from), pins.Oldest(), v.pins)
+	}
 	all, same := v.list.AllPrunedAt(from, end, last)
 	for x := from; x < end; x++ {
 		for _, abort := range []uint64{last, rng.Uint64N(last)} {

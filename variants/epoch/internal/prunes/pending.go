@@ -21,7 +21,9 @@ type Pending struct {
 // NewPending returns a prune of the xids in [settled, below) that have aborted by the CSN lastAbort. It spares the pins
 // of l.
 func (l *List) NewPending(words *status.Words, settled, below core.Xid, lastAbort uint64) *Pending {
-	return &Pending{words: words, rule: Rule{From: max(l.Mark.First(), settled), Below: below, LastAbort: lastAbort, pinned: l.pins, pinChanges: l.pinChanges}}
+	pins := *l.Pins()
+	pins.flush()
+	return &Pending{words: words, rule: Rule{From: max(pins.Mark.First(), settled), Below: below, LastAbort: lastAbort, pinned: pins.set, pinChanges: pins.changes}}
 }
 
 // Pending returns the prune that is under way, or nil.

@@ -2,32 +2,115 @@ package prunes
 
 import (
 	"cmp"
+	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/sync/atomic"
+	"xidlab/variants/epoch/internal/sizes"
 )
 
 // NoPin is above every xid.
 const NoPin = core.Xid(1<<64 - 1)
 
-// PinCount returns the number of pins on x.
-func (l *List) PinCount(x core.Xid) int { return l.pins.count(x) }
-
-// OldestPin returns the smallest pinned xid, or NoPin.
-func (l *List) OldestPin() core.Xid { return l.oldestPin }
-
-// AddPins changes the number of pins on x, in O(log n). The result must not be negative.
-func (l *List) AddPins(x core.Xid, change int) {
-	l.pinChanges++
-	l.pins = l.pins.with(x, l.pins.count(x)+change, l.pinChanges)
-	l.oldestPin = l.pins.first(core.None)
-	if change < 0 {
-		l.Mark.unpin(x)
-	}
+// Pins is one immutable version of the pins, so readers need no lock.
+//
+// A change of the set copies a path of its tree. Most pins end before many others begin, so the latest ones wait in a
+// small array instead, and enter the set only when that is full.
+type Pins struct {
+	fresh   [sizes.FreshPins]freshPin
+	set     *pinSet
+	oldest  core.Xid
+	changes uint64 // how often the pins have changed
+	Mark    Mark
 }
 
-// CopyPins copies the pins and the Mark from another list, in O(1).
-func (l *List) CopyPins(from *List) {
-	l.pins, l.oldestPin, l.pinChanges, l.Mark = from.pins, from.oldestPin, from.pinChanges, from.Mark
+// A freshPin is one pin, and the change that has added it. The zero value is no pin.
+type freshPin struct {
+	xid   core.Xid
+	since uint64
+}
+
+// freshIndex returns the index of a fresh pin on x, or -1.
+func (p *Pins) freshIndex(x core.Xid) int {
+	return slices.IndexFunc(p.fresh[:], func(f freshPin) bool { return f.xid == x })
+}
+
+// Pins returns the current pins.
+//
+// All copies of l share the pointer to them, so that a change needs no new directory. But a Release that starts a
+// deferred prune relies on the pins that it has read, so they stay unchanged in a list with deferrals (I19).
+func (l *List) Pins() *Pins { return l.pins.Load() }
+
+// SharePins replaces the pins in l and in all its copies. It fails if a prune is deferred.
+func (l *List) SharePins(p *Pins) bool {
+	if l.Waiting() > 0 {
+		return false
+	}
+	l.pins.Store(p)
+	return true
+}
+
+// SetPins replaces the pins in l alone.
+func (l *List) SetPins(p *Pins) {
+	l.pins = new(atomic.Pointer[Pins])
+	l.pins.Store(p)
+}
+
+// Count returns the number of pins on x.
+func (p *Pins) Count(x core.Xid) int {
+	n := p.set.count(x)
+	for _, f := range &p.fresh {
+		if f.xid == x && x != core.None {
+			n++
+		}
+	}
+	return n
+}
+
+// Oldest returns the smallest pinned xid, or NoPin.
+func (p *Pins) Oldest() core.Xid { return p.oldest }
+
+// With returns the pins with one more on x, which is not None, in O(log n).
+func (p *Pins) With(x core.Xid) *Pins {
+	next := *p
+	i := p.freshIndex(core.None)
+	if next.changes++; i < 0 {
+		next.flush()
+		i = 0
+	}
+	next.fresh[i], next.oldest = freshPin{x, next.changes}, min(p.oldest, x)
+	return &next
+}
+
+// Without returns the pins with one less on x, which is pinned, in O(log n).
+func (p *Pins) Without(x core.Xid) *Pins {
+	next := *p
+	next.changes++
+	next.Mark.unpin(x)
+	if i := p.freshIndex(x); i >= 0 {
+		next.fresh[i] = freshPin{}
+	} else {
+		next.set = p.set.with(x, p.set.count(x)-1, 0)
+	}
+	if x == p.oldest {
+		next.oldest = next.set.first(core.None)
+		for _, f := range &next.fresh {
+			if f.xid != core.None {
+				next.oldest = min(next.oldest, f.xid)
+			}
+		}
+	}
+	return &next
+}
+
+// flush moves the fresh pins into the set. p is not published.
+func (p *Pins) flush() {
+	for _, f := range &p.fresh {
+		if f.xid != core.None {
+			p.set = p.set.with(f.xid, p.set.count(f.xid)+1, f.since)
+		}
+	}
+	clear(p.fresh[:])
 }
 
 // A pinSet counts references to xids. It is a treap (Seidel and Aragon, 1996) whose priorities are
@@ -38,7 +121,7 @@ func (l *List) CopyPins(from *List) {
 type pinSet struct {
 	xid         core.Xid
 	references  int
-	since       uint64 // the change that pinned xid; it has had a pin ever since
+	since       uint64 // xid has had a pin ever since this change
 	left, right *pinSet
 }
 

@@ -14,6 +14,7 @@ import (
 	"sort"
 
 	"xidlab/core"
+	"xidlab/internal/sync/atomic"
 	"xidlab/variants/epoch/internal/clock"
 	"xidlab/variants/epoch/internal/guards"
 )
@@ -25,7 +26,7 @@ type Rule struct {
 	LastAbort   uint64   // the rule covers aborts up to this CSN
 	CSN         uint64   // the CSN at which the prune took effect
 	pinned      *pinSet
-	pinChanges  uint64 // List.pinChanges at the time of pinned
+	pinChanges  uint64 // Pins.changes at the time of pinned
 	span        span
 	parts       deferrals // the deferred prunes that the rule combines, or nil; it covers only their union
 }
@@ -46,8 +47,8 @@ func (r *Rule) coversAll(from, end core.Xid, abort uint64) bool {
 	return r.spans(end, abort) && r.pinned.first(from) >= end
 }
 
-// A List is all the state of pruning. It is part of the commit log's directory, and immutable once
-// published: a thread changes a copy, and publishes that with the next directory.
+// A List is all the state of pruning. It is part of the commit log's directory. Apart from its pins, it is
+// immutable once published: a thread changes a copy, and publishes that with the next directory.
 type List struct {
 	rules   []Rule   // ascending in LastAbort and CSN; later lists append to the same array
 	below   core.Xid // no rule covers this xid or a larger one
@@ -55,16 +56,17 @@ type List struct {
 	few     int
 
 	// Only the holder of the maintenance mutex changes these, except that any thread may remove deferrals to run them.
-	deferred   deferrals    // later lists append to the same array
-	Granted    guards.Grant // the guard of the last RetainSnapshot that succeeded
-	pins       *pinSet
-	oldestPin  core.Xid // the smallest pinned xid, or NoPin
-	pinChanges uint64   // how often the pins have changed
-	Mark       Mark
+	deferred deferrals    // later lists append to the same array
+	Granted  guards.Grant // the guard of the last RetainSnapshot that succeeded
+	pins     *atomic.Pointer[Pins]
 }
 
 // NewList returns an empty list, whose method AllPrunedAt reads at most the given number of rules.
-func NewList(few int) List { return List{few: few, oldestPin: NoPin} }
+func NewList(few int) List {
+	l := List{few: few}
+	l.SetPins(&Pins{oldest: NoPin})
+	return l
+}
 
 // Rules returns the rules of the completed prunes that no sweep has applied yet, oldest first.
 func (l *List) Rules() []Rule { return l.rules }

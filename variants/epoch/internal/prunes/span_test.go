@@ -16,10 +16,10 @@ func TestSearchesAgreeWithAScan(t *testing.T) {
 	for seed := range uint64(20) {
 		rng, l, words := rand.New(rand.NewPCG(seed, 0)), NewList(1), newWords()
 		for csn := uint64(1); csn < 200; csn++ {
-			if x := core.Xid(rng.IntN(xids)); l.PinCount(x) > 0 && rng.IntN(2) == 0 {
-				l.AddPins(x, -1)
+			if x := core.Xid(1 + rng.IntN(xids)); l.Pins().Count(x) > 0 && rng.IntN(2) == 0 {
+				l.SetPins(l.Pins().Without(x))
 			} else {
-				l.AddPins(x, 1)
+				l.SetPins(l.Pins().With(x))
 			}
 			below := core.Xid(1 + rng.IntN(1+rng.IntN(xids)))
 			r := l.NewPending(words, 0, below, csn).rule
@@ -54,11 +54,9 @@ func TestSearchesAgreeWithAScan(t *testing.T) {
 func TestSearchesSkipRuns(t *testing.T) {
 	const n, low, pinned = 10_000, 5, 2
 	l, words := NewList(1), newWords()
-	pins := l
-	pins.AddPins(pinned, 1)
+	l.SetPins(l.Pins().With(pinned))
 	for csn := uint64(1); csn <= n; csn++ {
-		pins.AddPins(3, 1)
-		l.CopyPins(&pins)
+		l.SetPins(l.Pins().With(3))
 		l.Finish(l.NewPending(words, 0, low, csn).rule, false)
 		l.Defer(low, csn)
 	}

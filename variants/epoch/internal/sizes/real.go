@@ -9,5 +9,6 @@ const (
 	PlacesPerCPU   = 4    // initial guard slots per CPU, if that exceeds MinPlaces
 	ShrinkAfter    = 4096 // see Thresholds
 	CachedSegments = 128
+	FreshPins      = 4  // the latest pins, which are kept outside the tree
 	EagerTicks     = 16 // one tick in so many clears the logical clock's flag
 )

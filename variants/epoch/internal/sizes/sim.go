@@ -2,4 +2,4 @@
 
 package sizes
 
-const MinPlaces, PlacesPerCPU, ShrinkAfter, CachedSegments, EagerTicks = 2, 0, 0, 2, 2
+const MinPlaces, PlacesPerCPU, ShrinkAfter, CachedSegments, FreshPins, EagerTicks = 2, 0, 0, 2, 1, 2

@@ -32,7 +32,7 @@ func (ws *Words) Init(clk *clock.Clock, tally *sync.Tally, groups int) {
 }
 
 // Push makes sure that the transaction whose unfinished word w was loaded from c finishes above
-// csn. It returns false if the word has changed: the caller must load it again.
+// csn. It returns false if the word has changed: the caller must load it again. w must not be Moved.
 func (ws *Words) Push(c *Cell, w Word, csn uint64) bool {
 	return w.CSN() >= csn && w&StateMask < Word(RegisteredLink) || // I2: an earlier reader has pushed far enough
 		ws.pushSlow(c, w, csn)
@@ -63,11 +63,11 @@ func (ws *Words) PushLookup(c *Cell, w, begun Word, csn uint64) bool {
 	return ok
 }
 
-// LoadAndPush returns the word in c. If that is unfinished, the transaction will finish above csn.
-// A nil c stands for an xid whose segment does not exist yet (I4).
+// LoadAndPush returns the word in c. If that is unfinished and not Moved, the transaction will finish above csn, which
+// was captured before the call. A nil c stands for an xid whose segment does not exist yet (I4).
 func (ws *Words) LoadAndPush(c *Cell, csn uint64) Word {
 	for c != nil {
-		if w := Word(c.Load()); !w.Unfinished() || ws.Push(c, w, csn) {
+		if w := Word(c.Load()); !w.Unfinished() || w.State() == Watched || w.State() == Moved || ws.Push(c, w, csn) { // I22
 			return w
 		}
 	}

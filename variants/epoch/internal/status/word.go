@@ -54,8 +54,9 @@ const (
 	Pruned                  // aborted, but counts as committed from the prune's CSN on
 	Sealed                  // never handed out; counts as committed from the CSN on
 
-	Watched        State = 12 // as InProgress, but nobody has obtained a CSN for it (I22)
-	Finishing      State = 13 // as InProgress, but a commit or an abort may have obtained its CSN (I21, I22)
+	Watched        State = 11 // as InProgress, but nobody has obtained a CSN for it (I22)
+	Finishing      State = 12 // as InProgress, but a commit or an abort may have obtained its CSN (I21, I22)
+	Moved          State = 13 // the word is now in another cell, whose index it holds instead of a CSN (I24)
 	RegisteredLink State = 14 // a Link that has replaced a Registered word
 	Link           State = 15 // a member of a Group; holds the group's id instead of a CSN
 
@@ -69,9 +70,9 @@ func New(s State, csn uint64) Word { return Word(csn<<stateBits) | Word(s) }
 func (w Word) State() State { return State(w & StateMask) }
 func (w Word) CSN() uint64  { return uint64(w >> stateBits) }
 
-// Unfinished reports whether w is Reserved, InProgress, Registered, Watched, Finishing or a link. Adding 4 wraps the
-// last four states around to 0 to 3, so one comparison suffices.
-func (w Word) Unfinished() bool { return (w+4)&StateMask <= Word(Registered)+4 }
+// Unfinished reports whether w is Reserved, InProgress, Registered, Watched, Finishing, Moved or a link. Adding 5 wraps
+// the last five states around to 0 to 4, so one comparison suffices.
+func (w Word) Unfinished() bool { return (w+5)&StateMask <= Word(Registered)+5 }
 
 // Running reports whether w is InProgress, Registered or Watched.
 func (w Word) Running() bool { return uint32(1<<InProgress|1<<Registered|1<<Watched)>>w.State()&1 != 0 }
@@ -97,6 +98,9 @@ func (w Word) CountsAsCommitted() bool {
 }
 
 func (w Word) Linked() bool { return w&StateMask >= Word(RegisteredLink) }
+
+// Indirect reports whether w is Moved or a link.
+func (w Word) Indirect() bool { return w&StateMask >= Word(Moved) }
 
 // Begun turns a Reserved word into an InProgress one with the same lower bound (I2).
 func (w Word) Begun() Word { return w | Word(InProgress) }
