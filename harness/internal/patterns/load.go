@@ -161,6 +161,7 @@ type run struct {
 
 	old      []core.Xid    // from before the workers start
 	snapshot core.Snapshot // a guard protects it
+	csns     []uint64      // of the guards that it holds
 	page     []core.Version
 	tape     []int // of clients, in the order of their calls
 	store    *mvcc.Store[int]
@@ -199,6 +200,7 @@ type worker struct {
 	guards   []core.Guard
 	sessions []core.Session
 	visible  []bool
+	csns     []uint64
 	requests sync.WaitGroup
 	_        [128]byte
 }

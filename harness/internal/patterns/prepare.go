@@ -26,12 +26,14 @@ func (c *client) leaveOpen(n, gap int) (open []core.Xid) {
 	return open
 }
 
-func longTxns(r *run) { r.leaveOpen(r.n, longGap) }
+func longTxns(r *run) { r.old = r.leaveOpen(r.n, longGap) }
 func oldGuard(r *run) { r.hold(1) }
 
 func (r *run) hold(guards int) {
 	for range guards {
 		r.snapshot = r.Retain(core.None).Snapshot
+		_, _, _, _, csn := r.snapshot.Parts()
+		r.csns = append(r.csns, csn)
 	}
 }
 
@@ -63,6 +65,14 @@ func fillPage(r *run) {
 	}
 	for _, w := range r.workers {
 		w.visible = padded[bool](pageRows)
+	}
+}
+
+// fillPageWithDeletes gives every fourth row a deleter.
+func fillPageWithDeletes(r *run) {
+	fillPage(r)
+	for i := 0; i < pageRows; i += 4 {
+		r.page[i].Xmax = r.scattered(pageRows + i)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 
 	"xidlab/core"
 	"xidlab/harness/mvcc"
@@ -165,12 +166,13 @@ func commitCSN(w *worker, _ int) {
 	w.sequencer.OldestCSN()
 }
 
+// guardCSNs lists the guards. Without a GuardLister, it copies the list that an engine would keep itself.
 func guardCSNs(w *worker, _ int) {
 	if w.txn(); w.lister == nil {
-		w.OldestRequired()
-		return
+		w.csns = slices.Clone(w.run.csns)
+	} else {
+		w.csns, _ = w.lister.GuardCSNs()
 	}
-	w.lister.GuardCSNs()
 }
 
 func shareSnapshot(w *worker, _ int) {
@@ -248,6 +250,8 @@ func inProgress(w *worker, _ int) {
 
 // includes calls Lookup, which is Includes with an error in place of a panic.
 func includes(w *worker, i int) { _, err := w.run.snapshot.Lookup(w.run.scattered(i)); w.check(err) }
+
+func checkPage(w *worker, _ int) { w.check(core.VisibleBatch(w.run.snapshot, w.run.page, w.visible)) }
 
 func row(id int) core.RowKey { return core.RowKey{Collection: collection, ID: uint64(id)} }
 

@@ -17,6 +17,12 @@ var table = []pattern{
 	{"txn-guarded", 0, guards, nil, func(w *worker, _ int) { w.guarded() }},
 	{"rollback-unpruned", 0, 0, nil, func(w *worker, _ int) { w.abort() }},
 	{"savepoints/group=", 3, groups | room, reserveXids, commitGroup},
+	{"txn-beside-window/active=", 100, guards | room, openWindows, func(w *worker, i int) {
+		if w.txn(); i%500 == 0 {
+			w.slide(i / 500)
+			w.OldestRequired()
+		}
+	}},
 	{"unique-key", 0, keys, func(r *run) { r.old = []core.Xid{r.txn(), r.Begin()}; reserveXids(r) }, uniqueKey},
 	{"autocommit-lookup", 0, 0, nil, lookUpAutocommit},
 	{"session-abort", 0, 0, openSessions, func(w *worker, _ int) {
@@ -63,6 +69,12 @@ var table = []pattern{
 	{"guard-csns/guards=", 10, guards, func(r *run) { r.hold(r.n) }, guardCSNs},
 	{"retain-snapshot", 0, guards, nil, shareSnapshot},
 	{"pin/pins=", 100, pins, func(r *run) { r.pin(r.n) }, pinnedTxn},
+	{"pin-in-window/pins=", 100, pins, reserveXids, func(w *worker, i int) {
+		x := &w.xids[i%len(w.xids)]
+		w.Unpin(*x)
+		*x = w.txn()
+		w.check(w.Pin(*x))
+	}},
 	{"pin-queries", 0, pins, func(r *run) { r.pin(1) }, func(w *worker, _ int) {
 		w.PinCount(w.run.old[0])
 		w.OldestPinned()
@@ -78,11 +90,13 @@ var table = []pattern{
 	{"vacuum-old-guard", 0, vacuums, oldGuard, vacuum},
 	{"vacuum-in-window/guards=", 100, vacuums, reserveGuards, func(w *worker, i int) { w.renew(i); vacuum(w, i) }},
 	{"prune/long=", 10, prunes | room, longTxns, prune},
+	{"prune-every-abort", 0, prunes, nil, func(w *worker, _ int) { w.PruneAborted(w.abort() + 1) }},
 	{"prune-old-txn/age=", 100_000, prunes, func(r *run) { r.leaveOpen(1, r.n) }, prune},
 
 	// Checkpoints and replay. Only the first worker replays, while the others take guards.
 	{"checkpoint-every-100", 0, checkpoints, nil, func(w *worker, i int) { w.checkpointEvery(100, i) }},
 	{"checkpoint/long=", 10, checkpoints | room, longTxns, checkpoint},
+	{"checkpoint-every-1/long=", 10, checkpoints | room, longTxns, func(w *worker, i int) { w.checkpointEvery(1, i) }},
 	{"checkpoint-aborts/aborts=", 1000, checkpoints, func(r *run) { r.history(10*r.n, r.txnOrAbort) }, checkpoint},
 	{"checkpoint-guard", 0, checkpoints | guards, func(r *run) { r.abort(); reserveGuards(r) }, func(w *worker, i int) {
 		if checkpoint(w, i); i%100_000 == 0 {
@@ -91,19 +105,28 @@ var table = []pattern{
 	}},
 	{"replay-dense", 0, recovery | guards, nil, func(w *worker, i int) { w.replay(1 + i) }},
 	{"replay-snapshots", 0, recovery | guards, nil, func(w *worker, i int) { w.replayAndRead(1 + 3*i) }},
+	{"replay-sparse", 0, recovery | guards, nil, func(w *worker, i int) { w.replay(1 + 100*i) }},
+	{"replay-unordered", 0, recovery | guards, nil, func(w *worker, i int) { w.replay(1 + (i ^ 5)) }},
 	{"replay-old-guard", 0, recovery | guards, oldGuard, func(w *worker, i int) { w.replayAndRead(1 + i) }},
 
 	// Snapshots and lookups.
 	{"snapshot-in-window/active=", 200, room, openWindows, func(w *worker, i int) { w.Snapshot(w.slide(i)) }},
+	{"statement/long=", 10, room, longTxns, func(w *worker, i int) {
+		w.txn()
+		x := w.run.scattered(i)
+		_, err := w.Snapshot(x).Lookup(x)
+		w.check(err)
+	}},
 	{"in-progress/long=", 10, room, longTxns, inProgress},
 	{"txn-in-progress/long=", 10, room, longTxns, func(w *worker, i int) { w.txn(); inProgress(w, i) }},
+	{"txn-status/long=", 10, guards | room, longTxns, func(w *worker, i int) { w.guarded(); w.Status(w.run.scattered(i)) }},
 	{"status-after-aborts/xids=", 10_000, 0, func(r *run) { r.history(r.n, r.txnOrAbort) },
 		func(w *worker, i int) { w.Status(w.run.scattered(i)) }},
 	{"includes-after-aborts/xids=", 10_000, guards, readAfterAborts, includes},
 	{"includes-after-long/xids=", 10_000, guards, readAfterLongTxn, includes},
-	{"page-after-long/xids=", 10_000, guards, fillPage, func(w *worker, _ int) {
-		w.check(core.VisibleBatch(w.run.snapshot, w.run.page, w.visible))
-	}},
+	{"page-after-long/xids=", 10_000, guards, fillPage, checkPage},
+	{"page-with-deletes/xids=", 10_000, guards, fillPageWithDeletes, checkPage},
+	{"includes-among-long/long=", 10, guards | room, func(r *run) { longTxns(r); r.hold(1) }, includes},
 
 	// Serializable transactions.
 	{"serializable-scopes", 0, ssi, nil, func(w *worker, i int) { w.commitSerializable(w.readScopes(i), i) }},
