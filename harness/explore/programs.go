@@ -86,6 +86,8 @@ var plainPrograms = []Program{
 		About: "a snapshot lists a long transaction as in progress, and then includes it"},
 	{Name: "moved-lookup", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; Commit(x) || s=Snapshot Includes(s, x); Includes(s, x)",
 		About: "a snapshot changes its answer for a long transaction"},
+	{Name: "moved-prune", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; Rollback(x) || PruneAborted; PruneAborted Status(x)",
+		About: "a prune passes a long transaction whose rollback is under way, and later prunes miss its abort"},
 	{Name: "moved-guard", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted g=Retain; Commit(x) PruneAborted || OldestRequired; OldestRequired Includes(g, x)",
 		About: "the horizon passes the commit of a long transaction that a guard cannot see"},
 	{Name: "moved-retained", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted s=Snapshot Commit(x); PruneAborted || OldestRequired || RetainSnapshot(s); OldestRequired",

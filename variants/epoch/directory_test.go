@@ -40,17 +40,19 @@ func TestFrequentCallsKeepTheDirectory(t *testing.T) {
 	}
 }
 
-// TestSparseReplayMakesNoSegments checks that a short record after each long one does not cost a segment.
+// TestSparseReplayMakesNoSegments checks that a few short records after each long one do not cost segments.
 func TestSparseReplayMakesNoSegments(t *testing.T) {
 	m := With(Options{Segment: 1024})
 	for range 200 {
 		observe(t, m, m.PeekNext())
 	}
 	for range 200 {
-		observe(t, m, m.PeekNext()+1000)
-		observe(t, m, m.PeekNext())
+		observe(t, m, m.PeekNext()+200)
+		for range 3 {
+			observe(t, m, m.PeekNext())
+		}
 	}
-	if n := counted(m)["segments-made"]; n > 3 {
+	if n := counted(m)["segments-made"]; n > 5 {
 		t.Errorf("%d segments were made", n)
 	}
 }

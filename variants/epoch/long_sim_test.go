@@ -3,9 +3,11 @@
 package epoch
 
 import (
+	"errors"
 	"testing"
 
 	"xidlab/core"
+	"xidlab/core/ssi"
 )
 
 // TestMoveLosesToReuse stalls a compaction that is about to move a word, until its array serves newer transactions.
@@ -33,6 +35,27 @@ func TestMoveLosesToReuse(t *testing.T) {
 	searchSweeps(t, 1, program, func() {
 		for _, x := range open {
 			rollback(t, m, x)
+		}
+	})
+}
+
+// TestMoveLosesToRegistration lets a transaction become serializable between the two attempts to move it.
+func TestMoveLosesToRegistration(t *testing.T) {
+	var (
+		m *Manager
+		x core.Xid
+	)
+	program := func() []func() {
+		m = With(Options{Segment: 4, Block: 1, Serializable: ssi.Small()})
+		x = m.Begin()
+		commit(t, m, 4)
+		m.log.Extend(8)
+		return []func(){func() { m.log.Compact(&m.guards) }, func() { _, _ = m.BeginSerializable(x) }}
+	}
+	searchSweeps(t, 1, program, func() {
+		m.log.Compact(&m.guards)
+		if err := m.Commit(x); !errors.Is(err, core.ErrRegistered) {
+			t.Errorf("Commit of a serializable transaction has returned %v", err)
 		}
 	})
 }

@@ -114,3 +114,23 @@ func TestListingsAreTheCallers(t *testing.T) {
 		clear(excluded)
 	}
 }
+
+// TestLargeListChangesInBatches checks that a compaction need not copy thousands of long transactions for each one more.
+func TestLargeListChangesInBatches(t *testing.T) {
+	const segment, perSegment, rounds = 64, 8, 90
+	m := With(Options{Segment: segment, Block: 1})
+	m.log.Thresholds.Long = perSegment
+	changes := 0
+	for i := range 5000/perSegment + rounds {
+		before := m.log.Usage().Long
+		for range perSegment {
+			m.Begin()
+		}
+		if commit(t, m, segment-perSegment); i >= 5000/perSegment && m.log.Usage().Long != before {
+			changes++
+		}
+	}
+	if u := m.log.Usage(); changes == 0 || changes > rounds/2 || u.Arrays > 7 {
+		t.Errorf("the list has changed in %d of %d segments, and the log holds %+v", changes, rounds, u)
+	}
+}

@@ -30,7 +30,7 @@ func TestStructureMutants(t *testing.T) {
 // TestSweepMutants checks that the tests of sweeps, with the model checker, kill each of their mutants.
 func TestSweepMutants(t *testing.T) {
 	testsize.Compiles(t)
-	const tests = "^Test(Sweep(LosesToSummary|PushesPastLastRule|StartsAtItsRules)|StepIsNeverSealed|MoveLosesToReuse)$"
+	const tests = "^Test(Sweep(LosesToSummary|PushesPastLastRule|StartsAtItsRules)|StepIsNeverSealed|MoveLosesTo.*)$"
 	mutationtest.Mutate(t, ".", "sweep.mutants", "sim").Kill(t, tests)
 }
 

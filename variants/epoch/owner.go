@@ -26,11 +26,6 @@ func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid, place *guard
 	}
 }
 
-// hasSlot reports whether x is known to have a slot. The caller asks before its capture, so the slot has an older CSN.
-func hasSlot(s *commitlog.Segment, tenant guards.Tenant, x core.Xid) bool {
-	return tenant.Owner() == x || s.IsOwner(x)
-}
-
 // own takes a snapshot for self, and announces it in the slot that the caller has claimed. If self is not active, it
 // frees the slot and reports false.
 func (m *Manager) own(snap *core.Snapshot, self core.Xid, s *guards.Slot) bool {

@@ -42,11 +42,11 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 // stepOver commits the xids from the allocator's position p up to x in their status words, if they are few.
 //
 // Words need segments, and a sparse log would pay for a whole segment with each short record. So each record earns credit
-// for four steps' worth of xids, and pays for those that it skips. Steps begin once the credit covers a segment.
+// for two steps' worth of xids, and pays for those that it skips. Steps begin once the credit covers a segment.
 func (m *Manager) stepOver(p allocator.Position, x core.Xid) bool {
 	most, segment, credit := m.log.Thresholds.Step, 2*int(m.halfSegment), m.credit.Write()
 	n, dense := int(min(x+1-p.Xmax(), core.Xid(4*segment))), *credit >= segment
-	if *credit = min(max(*credit+4*most-n, 0), 2*segment); n > most || !dense {
+	if *credit = min(max(*credit+2*most-(n-1), 0), 2*segment); n > most || !dense {
 		return false
 	}
 	if !m.log.Current().Covers(x) {

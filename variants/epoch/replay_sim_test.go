@@ -19,6 +19,7 @@ func TestStepIsNeverSealed(t *testing.T) {
 		var m *Manager
 		program := func() []func() {
 			m = With(Options{Segment: 4, Block: 2, Cursors: 1})
+			observe(t, m, x-2)
 			observe(t, m, x-1)
 			m.Retain(core.None)
 			return []func(){

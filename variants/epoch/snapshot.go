@@ -18,8 +18,8 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		}
 		place, s := owners.Place(), m.log.Cached(self)
 		slot := place.Slot()
-		tenant := slot.Tenant() // I7: the claim precedes the capture
-		has, last := hasSlot(s, tenant, self), tenant.Owner()
+		tenant := slot.Tenant()                                                // I7: the claim precedes the capture
+		has, last := tenant.Owner() == self || s.IsOwner(self), tenant.Owner() // a slot that it has now has an older CSN
 		if at, ok := tenant.CSN(); has || ok && last < self && s.Has(self) && m.finishedIn(s, last, at) {
 			d, owner, low, xmax, csn := m.snapshotParts(self)
 			if has || owner == core.None || slot.Own(tenant.Claim(), csn, owner) {

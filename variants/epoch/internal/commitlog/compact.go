@@ -121,7 +121,7 @@ func (c *compaction) install(next *Directory, completed int, g *guards.Table) bo
 // the index at which the next compaction resumes.
 func (c *compaction) visitAll() (resume uint64) {
 	d := c.d
-	c.budget, resume = d.log.Thresholds.Budget, d.resume
+	c.budget, resume = d.log.Thresholds.Budget*d.relistEvery(), d.resume
 	for wrapped := false; c.budget > 0; {
 		i, s := d.older.next(resume, true)
 		if s == nil || wrapped && i >= d.resume {
@@ -137,7 +137,7 @@ func (c *compaction) visitAll() (resume uint64) {
 		}
 		resume = i + 1
 	}
-	c.budget = d.log.Thresholds.Budget
+	c.budget = d.log.Thresholds.Budget * d.relistEvery()
 	for i, s := range d.newest {
 		if s != nil && s.hasCSNs() && c.budget > 0 {
 			c.visit(s, core.Xid((d.base+uint64(i))<<d.shift))

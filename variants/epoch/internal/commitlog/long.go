@@ -48,8 +48,7 @@ func (d *Directory) longFrom(x core.Xid) []long {
 	list := d.long
 	if len(list) == 0 || x <= list[0].xid {
 		return list
-	}
-	if list[len(list)-1].xid < x {
+	} else if list[len(list)-1].xid < x {
 		return nil
 	}
 	return list[sort.Search(len(list), func(i int) bool { return list[i].xid >= x }):]
@@ -69,7 +68,7 @@ func (d *Directory) mayBeLong(x core.Xid) bool {
 // setLong replaces the long transactions of d, which is not published yet.
 func (d *Directory) setLong(list []long) {
 	if d.long, d.longFilter = list, nil; len(list) > 0 {
-		size := uint64(128) << bits.Len(uint(len(list)-1))
+		size := uint64(64) << bits.Len(uint(len(list)-1))
 		d.longFilter = newBitmap(int(size))
 		for _, t := range list {
 			d.longFilter.add(uint64(t.xid) & (size - 1))
@@ -136,9 +135,6 @@ func (l *Log) resolved(s *Segment, c *status.Cell) status.Word {
 	return w
 }
 
-// recount is the number of compactions after which a segment with too many open transactions is counted again.
-const recount = 16
-
 // moveOpen moves the words of the open transactions out of the array of s, if s is old and they are few. It reports
 // whether it has tried.
 func (c *compaction) moveOpen(s *Segment) bool {
@@ -153,7 +149,7 @@ func (c *compaction) moveOpen(s *Segment) bool {
 			continue
 		}
 		if open = append(open, x); len(open) > d.log.Thresholds.Long {
-			s.scan.recountAt.Store(d.compactions + recount)
+			s.scan.recountAt.Store(d.compactions + 16) // counting in each compaction would cost too much
 			return false
 		}
 	}
@@ -189,6 +185,11 @@ func (s *Segment) move(x core.Xid, c *status.Cell) {
 	c.CompareAndSwap(uint64(w), uint64(status.New(status.Moved, uint64(i)))) // I24: after the cell is in the list
 }
 
+// relistEvery returns how many compactions share one change of the list, which copies it.
+func (d *Directory) relistEvery() int { return 1 + len(d.long)/2048 }
+
+func (d *Directory) relists() bool { return d.compactions%uint64(d.relistEvery()) == 0 }
+
 // adopt adds the moved words of s to the long transactions. All other words of s have finished.
 func (c *compaction) adopt(s *Segment) {
 	if moved := s.scan.moved.Load(); moved != nil {
@@ -213,12 +214,9 @@ func (c *compaction) listLong(next *Directory) {
 		c.dropped = max(c.dropped, w.CSN())
 		return true
 	}
-	if len(c.adopted) > 0 || slices.ContainsFunc(c.d.long, seen) {
+	if c.d.relists() && (len(c.adopted) > 0 || slices.ContainsFunc(c.d.long, seen)) {
 		list := slices.DeleteFunc(slices.Concat(c.d.long, c.adopted), seen)
 		slices.SortFunc(list, func(a, b long) int { return cmp.Compare(a.xid, b.xid) })
-		if len(list) < cap(list)/2 {
-			list = slices.Clone(list)
-		}
-		next.setLong(list)
+		next.setLong(append([]long(nil), list...)) // the list may have shrunk a lot
 	}
 }

@@ -40,6 +40,7 @@ type model struct {
 	snapshots []*snapshot
 	deferred  []prune
 	nextStep  func() // It continues the prune that is under way, if there is one.
+	moved     map[*status.Cell]status.Word
 	lastPrune uint64
 	abortOdds int
 }
@@ -68,7 +69,7 @@ type prune struct {
 }
 
 func newModel(t *testing.T, seed uint64) *model {
-	m := &model{T: t, rng: rand.New(rand.NewPCG(seed, 0)), outcomes: []outcome{{}}}
+	m := &model{T: t, rng: rand.New(rand.NewPCG(seed, 0)), outcomes: []outcome{{}}, moved: map[*status.Cell]status.Word{}}
 	c := Config{Segment: m.oneOf(4, 4, 4, 8, 8, 16, 32, 256), Fan: m.oneOf(2, 4), Recycle: !m.oneIn(3)}
 	c.Thresholds = sizes.For(c.Segment)
 	c.SweepBudget, c.Rules = m.oneOf(1, 200, 5000), m.oneOf(1, 2, 16)
@@ -305,9 +306,25 @@ func (m *model) compact() {
 	if m.oneIn(2) {
 		m.capture()
 	}
+	d := m.log.Current()
 	m.log.Compact(&m.table)
+	m.checkMoved(d)
 	if dropped, oldest := m.log.Current().Dropped(), m.table.Oldest(); dropped > oldest {
 		m.Fatalf("I14: the CSN %d is dropped, but a guard is at %d", dropped, oldest)
+	}
+}
+
+// checkMoved notes the Moved words of the open transactions in d, and checks that no earlier one has changed.
+func (m *model) checkMoved(d *Directory) {
+	for _, x := range m.open {
+		if c := d.Cell(d.Segment(x), x); c != nil && status.Word(c.Load()).State() == status.Moved {
+			m.moved[c] = status.Word(c.Load())
+		}
+	}
+	for c, w := range m.moved {
+		if now := status.Word(c.Load()); now != w {
+			m.Fatalf("I24: the word %#x has become %#x", w, now)
+		}
 	}
 }
 
@@ -363,6 +380,12 @@ func (m *model) checkAnswers(s *snapshot) {
 	got, err := s.d.InProgress(1, s.xmax, s.csn)
 	if err == nil && differ(got, inProgress) || err != nil && !reused && !swept {
 		m.Fatalf("InProgress at %d = %v, %v; want %v", s.csn, got, err, inProgress)
+	}
+
+	for _, kept := range []*census{m.log.inProgress.Load(), m.log.invisible.Load()} {
+		if kept != nil && len(kept.xids) > 1<<m.log.shift {
+			m.Fatalf("the log keeps a result of %d xids, which is larger than an array", len(kept.xids))
+		}
 	}
 
 	from := m.upTo(s.xmax)

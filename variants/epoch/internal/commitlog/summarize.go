@@ -45,7 +45,7 @@ func (c *compaction) compactArray(s *Segment) {
 	if finished < len(s.array) && status.Word(s.array[finished].Load()).Running() && c.moveOpen(s) {
 		finished, aborts, newest = c.scanArray(s)
 	}
-	if finished < len(s.array) || newest > c.oldest && c.young(s) {
+	if finished < len(s.array) || newest > c.oldest && c.young(s) || s.scan.moved.Load() != nil && !c.d.relists() {
 		return
 	}
 	if c.adopt(s); !aborts && newest <= c.oldest {
