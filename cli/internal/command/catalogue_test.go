@@ -91,6 +91,7 @@ func TestWorkloadsThatNoCommandHas(t *testing.T) {
 		"gate -base HEAD -workload patterns":              "use xbench compare",
 		"check -workload in-progress":                     "only times usage patterns: measure it with xbench run",
 		"predict -workload patterns":                      "predict cannot simulate: measure it with xbench run",
+		"run -workload in-progres":                        `did you mean "in-progress"`,
 		"run -workload pattern":                           `did you mean "patterns"`,
 		"run -workload in-progress/long=7":                "choose in-progress/long=10 or in-progress/long=100",
 		"run -workload replay-dense -rate 1000":           "leave out -rate",

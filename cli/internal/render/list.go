@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"xidlab/harness/measure/workloads"
 	"xidlab/internal/format"
@@ -26,9 +27,10 @@ func List(out io.Writer, all []variants.Variant) error {
 		}
 		fmt.Fprintf(w, "  %s\t%s\n", e.Name, e.Summary)
 	}
+	fmt.Fprintf(w, "\nUSAGE PATTERNS, run only when named; xbench run -workload patterns selects all\n%s\n",
+		strings.TrimSuffix(format.Paragraph("  ", 2, strings.Join(workloads.PatternNames(), ", ")), "\n"))
 	fmt.Fprintf(w, "\n  txn-snapshot/active=N works with any N; txn-snapshot alone selects the four listed above.\n"+
 		"  session-guarded/work=20us/active=N adds CPU time to each transaction, and N idle open ones.\n"+
-		"  xbench run -workload patterns times usage patterns of every operation; a row's name selects it alone.\n"+
 		"  xbench run -trace FILE replays a trace of your own.\n"+
 		"  Begin, Snapshot, Includes and the like are methods of package core. Includes asks whether an xid is\n"+
 		"  visible in a snapshot. A guard is a snapshot that Retain has registered, so that vacuum respects it.\n")

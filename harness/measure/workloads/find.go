@@ -126,9 +126,15 @@ func find(by Command, name string) ([]Entry, error) {
 		known = append(known, storeNames...)
 	}
 	if usage.Refusal(by) == "" {
-		known = append(known, Patterns)
+		unlike := func(p string) bool { return !strings.HasPrefix(p, name) && format.EditDistance(name, p) > 2 }
+		known = slices.Concat(known, []string{Patterns}, slices.DeleteFunc(PatternNames(), unlike))
 	}
 	return nil, format.CheckName("workload", name, known)
+}
+
+// PatternNames returns the names of the usage patterns, without their sizes.
+func PatternNames() []string {
+	return format.Distinct(patterns.All(), func(l workload.Load) string { return parameter.Base(l.Name()) })
 }
 
 // findPatterns returns all usage patterns, the sizes of one, or one size. It returns nil for any other name.

@@ -98,7 +98,7 @@ func TestWorstCasesOfPatterns(t *testing.T) {
 		r.Rows[i].Facts.Pattern = true
 	}
 	says(t, answer(r), "At worst, epoch has 0.10× (±0%) the throughput of rwmutex (a, 1 thread). It has less than half in 2 of 4 cases.|"+
-		"At worst, sharded has 0.80× (±0%) the throughput of rwmutex (b, 1 thread). It has less than half in 0 of 4 cases.|!in the ranking")
+		"At worst, sharded has 0.80× (±0%) the throughput of rwmutex (b, 1 thread).|!in 0 of|!in the ranking")
 }
 
 // Each clause holds in the store and in a microbenchmark, with and without a scorecard.

@@ -210,8 +210,12 @@ func worstCase(v *verdict.Verdict) string {
 func gaps(v *verdict.Verdict) (list []string) {
 	for _, g := range v.Gaps {
 		f := g.Worst
-		list = append(list, fmt.Sprintf("At worst, %s has %s the throughput of %s (%s, %s). It has less than half in %d of %d cases.",
-			f.Of, times(f, f.Unreliable), f.Over, f.Cases[0].FullName(), Threads(f.Scope, "thread"), g.Halved, g.Cases))
+		line := fmt.Sprintf("At worst, %s has %s the throughput of %s (%s, %s).",
+			f.Of, times(f, f.Unreliable), f.Over, f.Cases[0].FullName(), Threads(f.Scope, "thread"))
+		if g.Halved > 0 {
+			line += fmt.Sprintf(" It has less than half in %d of %d cases.", g.Halved, g.Cases)
+		}
+		list = append(list, line)
 	}
 	return list
 }
