@@ -84,6 +84,7 @@ func TestFewPreemptions(t *testing.T) {
 			numbered(12, "Pin(%d) ") + "Unpin(6) Unpin(3) Unpin(9) Unpin(8) Unpin(5) Unpin(2) Unpin(11) " + numbered(12, "PinCount(%d) ") + "; OldestPinned"},
 		{1, "a checkpoint scans a part of the log that is reused meanwhile", "x=Begin; CheckpointExcluded || Commit(x) " + commits(14)},
 		{1, "a prune counts in a part of the log that is reused meanwhile", "x=Begin Rollback(x); PruneAborted || " + commits(14) + "; Status(x)"},
+		{1, "a replay needs a segment that is not in the cache yet", "ObserveCommitted(1) AllocateCommitted; Begin || ObserveCommitted(4)"},
 		{1, "two compactions move the word of a long transaction", "x=Begin " + commits(4) + "; AllocateCommitted || PruneAborted(1) Commit(x)"},
 		{1, "a guard appears after a reader has delayed a prune", "x=Begin Rollback(x); PruneAborted || Status(x) Retain; Status(x)"},
 		{2, "a guard appears while a reader delays a prune", "x=Begin Rollback(x); PruneAborted || Status(x) g=Retain Includes(g, x); Includes(g, x)"},
