@@ -101,7 +101,7 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 //
 // Scans such as OldestActive seal the unused xids that they scan past, so no Begin can take them. If
 // a scan followed each transaction, a block would cost dozens of seals and yield one xid. So a cursor
-// whose block was sealed early allocates single xids for as long as scans stay close.
+// whose block was sealed early, or listed, allocates single xids for as long as scans stay close.
 func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.State) core.Xid {
 	for x := old; m.xids.InsideBlock(x); x++ {
 		if m.take(x, state) {
@@ -118,7 +118,7 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		}
 	}
 	const tries = 4 // a scan may seal a single xid before it is taken
-	for i := 0; i < tries && (m.xids.SealedEarly(old) || m.xids.WastesNow()); i++ {
+	for i := 0; i < tries && (m.xids.SealedEarly(old) || m.xids.Waste() >= old); i++ {
 		m.prepare()
 		x, rest, next := m.xids.NewSingle(m.scanned())
 		if x == core.None {

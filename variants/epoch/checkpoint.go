@@ -41,7 +41,8 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 // reads the log once in a block's worth of xids.
 func (m *Manager) sealAbandoned() {
 	next, inUse := m.log.PeekNext(), m.xids.InUse()
-	if to := next - min(next, inUse); m.xids.WastesNow() && to >= core.Xid(m.abandoned.Load())+m.xids.BlockSize() {
+	frequent := m.xids.IsClose(next, max(m.xids.Waste(), 1))
+	if to := next - min(next, inUse); frequent && to >= core.Xid(m.abandoned.Load())+m.xids.BlockSize() {
 		from := core.Xid(m.abandoned.Swap(uint64(to)))
 		m.log.SealBelow(max(from, to-min(to, inUse)), to)
 	}

@@ -53,24 +53,24 @@ func All() (all []workload.Load) {
 			all = append(all, mix)
 		}
 	}
-	for _, p := range table {
-		if all = append(all, &Load{p}); p.size > 0 {
-			p.size *= 10
-			all = append(all, &Load{p})
+	for i, p := range table {
+		if all = append(all, &Load{i, p.size}); p.size > 0 {
+			all = append(all, &Load{i, 10 * p.size})
 		}
 	}
 	return all
 }
 
-// A Load is a pattern at one size.
-type Load struct{ pattern }
+// A Load is a pattern at one size. It names its row by an index, because the type of a row leads to the generic store,
+// which every importer would then compile again.
+type Load struct{ row, size int }
 
 // Name implements [workload.Load].
 func (l *Load) Name() string {
 	if l.size == 0 {
-		return l.name
+		return table[l.row].name
 	}
-	return l.name + strconv.Itoa(l.size)
+	return table[l.row].name + strconv.Itoa(l.size)
 }
 
 // Unit names what a pattern counts as one unit of work.
@@ -78,19 +78,19 @@ func (*Load) Unit() string { return "operation" }
 
 // Start implements [workload.Load]. The run leaves transactions and guards open, so m is of no use afterwards.
 func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
-	open := 2*workers + 1
-	if l.needs&room != 0 {
+	p, open := table[l.row], 2*workers+1
+	if p.needs&room != 0 {
 		open = (l.size + requestBatch) * workers
 	}
 	r := &run{name: l.Name(), n: l.size, seed: seed}
-	r.check(cmp.Or(workload.NeedPlainCalls(m), workload.NeedOpen(m, open), r.connect(m, l.needs, new(failure))))
+	r.check(cmp.Or(workload.NeedPlainCalls(m), workload.NeedOpen(m, open), r.connect(m, p.needs, new(failure))))
 	for i := range workers {
-		w := &worker{run: r, index: i, step: l.step}
-		r.check(w.connect(workload.For(m, i), l.needs, r.failure))
+		w := &worker{run: r, index: i, step: p.step}
+		r.check(w.connect(workload.For(m, i), p.needs, r.failure))
 		r.workers = append(r.workers, w)
 	}
-	if r.err == nil && l.prepare != nil {
-		l.prepare(r)
+	if r.err == nil && p.prepare != nil {
+		p.prepare(r)
 	}
 	if _, err := r.Finish(); err != nil {
 		return nil, err

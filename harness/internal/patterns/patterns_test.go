@@ -14,8 +14,8 @@ import (
 
 // usual returns the rows of the table at their usual sizes. The larger sizes differ only in their long preparation.
 func usual() (loads []workload.Load) {
-	for _, p := range table {
-		loads = append(loads, &Load{p})
+	for i, p := range table {
+		loads = append(loads, &Load{i, p.size})
 	}
 	return loads
 }
@@ -109,7 +109,7 @@ func (limited) MaxOpen() int            { return 8 }
 func (failing) Commit(x core.Xid) error { return errFailing }
 
 func TestLackingCapabilities(t *testing.T) {
-	for _, p := range table {
+	for row, p := range table {
 		for _, c := range []struct {
 			m     core.Manager
 			lacks bool
@@ -118,7 +118,7 @@ func TestLackingCapabilities(t *testing.T) {
 			{limited{rwmutex.New()}, p.needs&room != 0},
 			{core.SessionsOnly{}, true},
 		} {
-			_, err := perform(&Load{p}, c.m, 1, 3)
+			_, err := perform(&Load{row, p.size}, c.m, 1, 3)
 			if errors.Is(err, workload.ErrUnsupported) != c.lacks || !c.lacks && err != nil {
 				t.Errorf("%s on %T: %v", p.name, c.m, err)
 			}

@@ -34,8 +34,9 @@ type Allocator struct {
 	unpadded  []Cursor // in place of cursors, after Unpad
 	_         [56]byte
 	next      atomic.Uint64 // a Position, which every snapshot reads
+	_         [120]byte
 	wasted    atomic.Uint64 // see Waste
-	_         [112]byte
+	_         [120]byte
 }
 
 // A Position is a value of the allocator's counter: the next xid, in the top bit a parity that
@@ -153,9 +154,6 @@ func (a *Allocator) NoteWaste() { a.wasted.Store(uint64(a.PeekNext())) }
 
 // Waste returns the next xid at the latest call of NoteWaste, or None.
 func (a *Allocator) Waste() core.Xid { return core.Xid(a.wasted.Load()) }
-
-// WastesNow reports whether the counter is still close to that xid.
-func (a *Allocator) WastesNow() bool { return a.IsClose(a.PeekNext(), max(a.Waste(), 1)) }
 
 // SealedEarly is called when a cursor's xid x could not be taken. It reports whether the cursor was never filled, or
 // had used at most about a quarter of its block.
