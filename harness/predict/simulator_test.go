@@ -164,7 +164,13 @@ func TestSimulator(t *testing.T) {
 		}
 	})
 	t.Run("the hardware clock scales", func(t *testing.T) {
-		p := sweep("epoch,epoch-tsc", "txn-snapshot/active=0", 1, 64)
+		// About one seed in six is much slower at 64 cores, so take a median.
+		s := study.Settings{Machine: chip, Seed: 1, Seeds: 5, Length: 0.2}
+		loads := []study.Workload{{Name: "txn-snapshot/active=0"}}
+		p, err := study.Sweep(t.Context(), sim.Run, s, []string{"epoch", "epoch-tsc"}, loads, []int{1, 64})
+		if err != nil {
+			t.Fatal(err)
+		}
 		logical, hardware := p.Curves[0], p.Curves[1]
 		if rate := hardware.Last().Rate; rate < 32*hardware.Points[0].Rate || rate < 6*logical.Last().Rate {
 			t.Errorf("epoch %+v, epoch-tsc %+v", logical.Points, hardware.Points)
