@@ -19,7 +19,7 @@ func TestSoakNotices(t *testing.T) {
 	for _, f := range []string{
 		"epoch/draw-unseparated", "epoch/snapshot-unmarked", "epoch/push-overwrites", "epoch/first-is-sealed",
 		"epoch/rollback-unnumbered", "epoch/slot-leaked", "epoch/deferral-covers-later",
-		"epoch/collapse-open", "epoch/collapse-past-guards", "epoch/collapse-unsaid", "epoch/forgets-past-guards",
+		"epoch/oldest-skips-long", "epoch/collapse-past-guards", "epoch/collapse-unsaid", "epoch/forgets-past-guards",
 		"epoch/collapse-forgets-abort", "epoch/outlived-guesses",
 	} {
 		out := tests.Run(t, f, soak, "-rounds", "20000")
