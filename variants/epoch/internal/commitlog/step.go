@@ -40,9 +40,12 @@ func (l *Log) StepOver(p allocator.Position, last core.Xid) bool {
 }
 
 // PeekNext returns the first xid that is not allocated, after it has completed any step below that (I25).
-func (l *Log) PeekNext() core.Xid {
+// It passes a function so that it can be inlined; see clock.Clock.
+func (l *Log) PeekNext() core.Xid { return l.peekNext((*Log).CompleteStep) }
+
+func (l *Log) peekNext(complete func(*Log, allocator.Position)) core.Xid {
 	p := l.xids.Load()
-	l.CompleteStep(p)
+	complete(l, p)
 	return p.Xmax()
 }
 
