@@ -111,7 +111,7 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
 			// The scan may have stopped in another cursor's block, and then stays a block away however often it runs.
 			// Count it as close, or the cursors would go on taking blocks and sealing each other's.
-			// An old block was merely idle.
+			// A block far behind the allocator does not count, because its cursor was merely idle.
 			if m.xids.SealedEarly(old) && x+m.xids.InUse() >= m.PeekNext() {
 				m.xids.NoteWaste()
 			}

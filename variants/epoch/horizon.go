@@ -13,7 +13,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	h := core.Xid(m.horizon.Load())
 	pin := m.oldestPin()
 	oldest := m.guards.OldestSince(m.passed.Load()) // I7: every guard from Retain, present or future, has at least this CSN
-	next := m.log.PeekNext()
+	next := m.log.PeekNext()                        // I25: the scan must not seal the xids of a step
 	if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(h, reached) {
 		h = reached.Xid
 	}

@@ -77,6 +77,7 @@ func TestLongListIsBounded(t *testing.T) {
 
 // TestLongOwnerKeepsItsSlot checks that the later snapshots of a transaction take no slot, before or after its move.
 func TestLongOwnerKeepsItsSlot(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // with many CPUs, the initial table would hide any growth
 	for _, first := range []string{"before", "after"} {
 		m := With(Options{Segment: 64, Block: 1})
 		var open []core.Xid
@@ -94,7 +95,7 @@ func TestLongOwnerKeepsItsSlot(t *testing.T) {
 				m.Snapshot(x)
 			}
 		}
-		if n := m.guards.Owners().Len(); n > max(64, 2*placesFor(runtime.GOMAXPROCS(0))) {
+		if n := m.guards.Owners().Len(); n > 64 {
 			t.Errorf("first snapshot %s the move: %d slots for %d transactions", first, n, len(open))
 		}
 	}

@@ -31,7 +31,7 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 
 // oldestSlow scans the log. w is the word of from, or any unfinished word.
 func (m *Manager) oldestSlow(from core.Xid, w status.Word) (x core.Xid, active bool) {
-	next := m.log.PeekNext()
+	next := m.log.PeekNext() // I25: the xids of a step must not look active
 	// A single new xid needs no scan. If w is finished, so is from, even in a reused array: only finished xids are
 	// compacted. w was read first, so all allocated xids had finished at the load of next.
 	if next == from+1 && !w.Unfinished() {

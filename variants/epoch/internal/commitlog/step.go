@@ -30,7 +30,7 @@ const stepBits = 4
 // maintenance mutex.
 func (l *Log) StepOver(p allocator.Position, last core.Xid) bool {
 	s := step(p.Xmax()<<stepBits | (last - p.Xmax()))
-	l.step.Store(uint64(s))
+	l.step.Store(uint64(s)) // before the flag is set, so that a thread that finds the flag can complete s
 	if !l.xids.Step(p, last) {
 		return false
 	}
@@ -67,8 +67,8 @@ func (l *Log) helpStep() {
 func (l *Log) commitStep(s step) {
 	first := core.Xid(s >> stepBits)
 	for x := first; x <= first+core.Xid(s&(1<<stepBits-1)); x++ {
-		if s := l.Cached(x); s.Has(x) { // I13: in a reused array, no word equals s.initial
-			if _, ok := status.Decide(l.Cell(s, x), s.initial, status.Committed, l.clock); ok {
+		if in := l.Cached(x); in.Has(x) { // I13: in a reused array, no word equals in.initial
+			if _, ok := status.Decide(l.Cell(in, x), in.initial, status.Committed, l.clock); ok {
 				continue
 			}
 		}
