@@ -35,10 +35,13 @@ const partVariants = "epoch,epoch/padding=false,epoch/block=1,epoch/block=8,epoc
 
 // plan lists them in the order in which -measure takes them.
 var plan = []step{
+	{name: "default", usual: time.Minute, about: "the README's first command", args: []string{"run"}},
 	{name: "main", usual: 4 * time.Minute, about: "every variant and workload, pinned, Go GC on, with internal counters",
 		args: []string{"run", "-variant=all", "-workload=all", "-explain", "-pinned=true", "-gc=ballast", "-slices=40", "-duration=4m", "-endure=0", "-store=false"}},
 	{name: "scorecard", usual: 4 * time.Minute, about: "the whole contest, with every stage",
 		args: []string{"run", "-variant=all", "-workload=all"}},
+	{name: "patterns", usual: 4 * time.Minute, about: "the usage patterns of every operation",
+		args: []string{"run", "-variant=rwmutex,sharded,epoch", "-workload=patterns", "-duration=4m"}},
 	{name: "locks", usual: 4 * time.Minute, mutexes: true,
 		about: "the store on the designs with a reader-writer lock, " +
 			"and on copies with a plain mutex that exist during go run ./paper -measure",
@@ -179,7 +182,7 @@ func flagsOf(args []string) map[string]string {
 		case len(args) > 0:
 			value, args = args[0], args[1:]
 		}
-		if !slices.Contains(lengths, name) && value != "all" { // up to 0.9.0, a run had all without a flag
+		if !slices.Contains(lengths, name) {
 			flags[name] = value
 		}
 	}
@@ -194,13 +197,6 @@ func shown(command []string) string {
 		build = "go "
 	} else if s != nil && s.sim {
 		build = "go run -tags sim ./cmd/xbench "
-	}
-	if s := match(command); s != nil {
-		for _, arg := range s.args {
-			if strings.HasSuffix(arg, "=all") && !slices.Contains(command, arg) {
-				command = append(slices.Clip(command), arg)
-			}
-		}
 	}
 	return build + format.Command(command[min(1, len(command)):])
 }
