@@ -10,6 +10,44 @@ import (
 )
 
 // A Verdict is everything that an output may claim about a run. A line or a figure that the run lacks is nil.
+//
+// Its goal is one answer for all outputs, which does not claim more than the samples show. For example, a run has eight
+// rounds in the store, and the median ratios within a round give these speed-ups over rwmutex:
+//
+//	variant  speed-up  interval of hekaton's lead over it
+//	hekaton  2.3
+//	epoch    2.2       0.98 to 1.11
+//	sharded  1.8       1.19 to 1.37
+//
+// hekaton is the fastest. sharded loses, because the whole interval shows a lead of over 5 %. epoch does not lose, and
+// its interval rules out a lead of 15 %, so the two tie. epoch is within 10 % of the fastest and has plain calls, so it
+// is the choice. Gain is then 2.2. If the interval reached 1.2, Repeat would say how long a run must be to tell.
+//
+// # The ranking
+//
+// The candidates are the variants that have not violated the contract, grown or stalled. They are ranked by the first
+// of these that two of them have: the user's workloads of the store, the store stage, the user's other workloads at
+// their highest thread count, and the geometric mean of the settings that all share. A workload with several sizes
+// counts once.
+//
+// A candidate loses by the rule of [outruns]. Among the others, two rules favour a variant within 10 % of the fastest.
+// One with plain calls comes before a built-in one with only sessions, and a design's default variant stands for its
+// others.
+//
+// If the user's workloads of the store differ in work, or in only one parameter, each value gets a verdict of its own
+// in Values. If the user has an engine with commit timestamps, Choice is among such engines, and OtherClass is the best
+// design with xids. Worst leaves out the cases with fewer than six samples, and Outside also those with unequal work.
+//
+// # Invariants
+//
+//   - I1: only [Decide] ranks and compares the variants. An output prints the fields, so no two can disagree.
+//   - I2: a ratio comes from samples of the same round, so a drift of the machine cancels. Only Steps, and the store's
+//     speed-ups of the variants other than the choice, are products or quotients of two such ratios.
+//   - I3: the baseline is only a divisor. It changes no choice, rate or transaction time.
+//   - I4: a variant that violated the contract has a line, but no figure.
+//   - I5: every Figure has its Scope, so a sentence can say where it holds.
+//   - I6: the rules do not depend on the release that wrote the run. Package result migrates old files when it reads
+//     them.
 type Verdict struct {
 	Run       *measured.Run // without the samples of the variants that violated the contract
 	Baseline  string        // "" if no variant has samples

@@ -19,6 +19,27 @@ const hookName = "_xidlab"
 
 // A rewriter produces the new text of one file. The text of a node is its source with the
 // children replaced by their texts, so comments and line breaks stay where they are.
+//
+// Its goal is code that computes what the original does, and that tells the scheduler of every access which another
+// thread might share. For example, this is line 7 of engine.go before and after:
+//
+//	e.mu.Lock(); e.next++; e.mu.Unlock()
+//	(&(*e).mu).Lock(); (*_xidlab.Write(&(*e).next, "e.next (engine.go:7)"))++; (&(*e).mu).Unlock()
+//
+// The calls of the mutex need no hook, because the file now imports xidlab/sim/sync in place of sync. The field may
+// be shared, so its address passes through a hook. The hook notes the write for the detection of data races, and
+// returns that address. A local variable that does not escape gets no hook. [rewriter.read], [rewriter.write] and
+// [rewriter.place] give the text of an expression whose value is used, that is assigned to, or whose address is taken.
+//
+// These invariants hold:
+//
+//   - I1: every statement keeps its line. Inserted code has no line break of its own, so a counterexample, a panic and
+//     a compiler's error all name the user's lines.
+//   - I2: a hook returns its operand with the same type, so the surrounding code needs no change.
+//   - I3: calls and receives keep their order, and run once. If a hook on the left of an assignment would run before a
+//     call on the right, [rewriter.assignment] first moves that call into a variable.
+//   - I4: what the model checker cannot control never runs unnoticed. The package is refused, or the statement gets a
+//     refusal before it, or the verdict names the library as not rewritten.
 type rewriter struct {
 	*program
 	pkg      *packages.Package

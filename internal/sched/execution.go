@@ -19,6 +19,29 @@ var serials atomic.Uint64
 
 // An Execution is one run of a program under one schedule. It is valid during
 // the call of visit that it is given to, and is used again after it.
+//
+// Its goal is to make a schedule the only cause of what a program does, so that a search can repeat and vary it. Each
+// thread is a coroutine. Before a shared access, it records that access as pending and hands control over. The strategy
+// then picks one thread whose pending access can run. For example, two threads increment x without a lock:
+//
+//	A: t := x.Load(); x.Store(t+1)
+//	B: u := x.Load(); x.Store(u+1)
+//
+// The first execution lets A run to its end, and then B, so x is 2. B's load depends on A's store, and nothing else
+// orders the two. The [tree] therefore tries B at the decision before that store. That gives A.Load, B.Load, B.Store,
+// A.Store, in which x is 1. The stores also run in the other order, and B also runs first. The two loads are
+// independent, so their order is never varied. Four executions thus stand for all six interleavings.
+//
+// These invariants hold:
+//
+//   - I1: one thread runs at a time, and it loses control only before an access. All code between two accesses is one
+//     step. That is sound only for code without data races, so each access to plain memory is checked for one.
+//   - I2: the same decisions give the same events. [Explore] runs some executions twice, and the tree compares the
+//     enabled threads whenever it repeats a path. A difference is the failure [Uncontrolled].
+//   - I3: thread.clk orders dependent accesses, and tells the search which orders it must still try. thread.sync orders
+//     only what synchronizes in Go's memory model, and finds the data races. Neither may stand for the other.
+//   - I4: a thread that waits for a lock, a channel or a change is not enabled. So waiting takes no steps, and a state
+//     in which a call waits, nothing can run and no timer helps is a deadlock.
 type Execution struct {
 	serial   uint64
 	strategy strategy

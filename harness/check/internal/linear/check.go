@@ -41,6 +41,31 @@ func newChecker(h *history.History, p *past) *checker {
 type alternative struct{ q, txn int32 }
 
 // A checker judges one history.
+//
+// Its goal is an order of all operations that explains every result, or else a short proof that no such order exists.
+// It never tries an order. It turns each result into edges between instants, and then sorts that graph. For example:
+//
+//	worker  call  return  operation
+//	0       10    20      Begin() = 1
+//	0       30    80      Commit(1)
+//	1       40    50      Snapshot(0) = s1, which includes 1
+//	2       60    70      Snapshot(0) = s2, which hides 1
+//
+// The commit overlaps both snapshots, so each of them is right by itself. But s1 gives the edge Commit → s1, and s2
+// gives s2 → Commit. s1 returned before s2 was called, which gives s1 → s2. These three edges form a cycle, so the
+// [Violation] shows the two snapshots. If s1 hid xid 1 and s2 included it, the order would be Begin, s1, Commit, s2.
+//
+// [checker.run] makes a node for each operation, finds the begin and the finish of each transaction, and adds the edges
+// of the results in facts.go. A [schedule] then places the nodes. These invariants hold:
+//
+//   - I1: every edge holds in every linearization, so a cycle is never a false alarm. If a result allows several
+//     orders, the checker adds only what they all share.
+//   - I2: the edges of a result imply that result, for the operations that the package comment calls exact. So any
+//     order of an acyclic graph is a linearization.
+//   - I3: real time has no edges. A node waits until all operations that returned before its call are placed. A call
+//     that never returned holds no node back.
+//   - I4: the edges grow with the operations and the recorded sets, and not with pairs of operations. A snapshot orders
+//     all commits against itself, so nested snapshots form a chain, and each commit gets an edge to two neighbours.
 type checker struct {
 	h   *history.History
 	ops []history.Op

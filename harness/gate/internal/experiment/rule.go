@@ -8,6 +8,29 @@ import (
 
 // A Rule decides a benchmark's verdict from the slowdown ([Block.X]) measured in each block of four
 // samples.
+//
+// Its goal is to stop as soon as the blocks decide, and still to bound the false verdicts on any machine. A test with a
+// fixed number of samples may look only once. The rule uses e-values instead, which it may test after every block; see
+// [Evidence].
+//
+// For example, a run has 10 benchmarks and the default values, so a FAIL needs an e-value of 10/0.01 = 1000. (The tests
+// of long samples and of metrics raise that; see [Rule.perTest].)
+//
+//   - If a benchmark is 30 % slower, B is slower in every block. After n such blocks, the e-value is (2^(n+1) -
+//     1)/(n+1). That is 630 after 12 blocks, and 1170 after 13. The median is above the threshold, so the verdict is
+//     FAIL. New blocks in other link orders must then confirm it, with an e-value of 20.
+//   - If it is unchanged, B is slower in about half of the blocks, so that e-value stays small. But every block is less
+//     than 10 % slower. The second e-value therefore reaches 20 after 7 blocks, which is a PASS.
+//   - If it is 7 % slower, both statements are true. A PASS needs fewer blocks, so it passes unless noise delays that.
+//
+// These invariants hold:
+//
+//   - I1: a fair coin chooses the order of each block. For equal builds, the sign of X is therefore a fair coin too,
+//     whatever the noise. Both e-values use only signs, so one outlier counts as one block.
+//   - I2: whether a block is dropped depends on neither its times nor its order. Otherwise the remaining signs could be
+//     biased.
+//   - I3: the tests of a run share Alpha, and a confirmation can only take a FAIL back.
+//   - I4: a PASS needs evidence of its own. Without evidence for either verdict, the benchmark is Inconclusive.
 type Rule struct {
 	// Threshold is the smallest slowdown that can FAIL, as a fraction such as 0.05. A slowdown of
 	// twice the threshold passes at most one time in twenty.
