@@ -1,5 +1,11 @@
 # Prints the pattern for go test -skip in one build. The input has the lines of the test files that start with
-# "//ci:" or "func Test". CONTRIBUTING.md describes the directives.
+# "//ci:" or "func Test". A test that gains nothing from the build sim, race or fallbacks says so in its file:
+#
+#   //ci:skip sim,race -- REASON   skips the test below this line
+#   //ci:skip race PATTERN         skips the subtests that go test -skip PATTERN would, in all packages
+#   //ci:skip-package race         skips the whole package; use it if no manager runs on parallel goroutines there
+#
+# Only .ci/run reads these directives, so go test -race and .ci/long still run the test.
 function fail(why) { print why >"/dev/stderr"; failed = 1 }
 
 # go test takes the first alternative that fits a name so far, and runs the test if that alternative has further

@@ -4,6 +4,13 @@
 //	func main() {
 //		cli.Main(append(variants.All, variants.Variant{Name: "mine", New: newMine}))
 //	}
+//
+// To include osic, hekaton and pipeline, append variants.SessionsOnly too. For a design with only sessions, let New
+// return core.SessionsOnly{Design: newMine()}. The design of an engine is xids.Adapt(newMine()) or
+// timestamp.Adapt(newMine()). To plot a parameter, pass one variant for each value, named like mine/slots=16.
+//
+// Such a program does not accept -with, and ends at a manager's crash. It cannot rewrite your code. To use explore with
+// it, import xidlab/sim/sync and xidlab/sim/sync/atomic in place of the standard packages, and build with -tags sim.
 package cli
 
 import (

@@ -30,6 +30,14 @@ func HorizonLags(m Manager) bool {
 
 // A Limiter is a manager with room for a fixed number of open transactions. Beyond that number,
 // Begin and AllocateCommitted may panic or block. Checks and workloads that need more are skipped.
+//
+// With a limit of 1, the harness never begins a second transaction. Its writers queue at a mutex, so no check tests the
+// engine's own queue. An engine with commit timestamps needs no limit if it takes its writer's lock in Commit.
+//
+// The conformance suite needs room for 100 guards. It takes up to 150 if the limit is that large, or if the manager has
+// AllocateCommitted and no limit. A design with only sessions needs room for 1100 readers, unless its limit is lower.
+// An engine may hold new transactions back beside a reader that is over 8192 transactions old. The suite may report a
+// smaller window as a deadlock.
 type Limiter interface {
 	// MaxOpen returns the limit, or 0 for none; the result is constant.
 	MaxOpen() int

@@ -48,6 +48,18 @@ var (
 )
 
 // An Opener keeps state for each connection, such as a block of xids or a cached snapshot.
+//
+// Implement it only if that makes your design faster. Start from a copy of plainSession in session.go, with the
+// exported methods of [Guard] in place of its fields. The sessions must behave exactly like that one. These cases are
+// easy to miss:
+//
+//   - Another goroutine can finish the session's transaction through the manager. Begin returns ErrBusy only if the
+//     previous transaction is still active, so it must look that status up.
+//   - The Release of the last older guard carries a deferred prune out. If Release takes no lock, it can race with
+//     PruneAborted, and each call may expect the other to prune.
+//   - A cached snapshot is out of date after any commit, and also after a prune.
+//   - A caller may still read a snapshot after Release, so the next Retain must not overwrite its memory.
+//   - The xids that an idle session has reserved must not hold the horizon back.
 type Opener interface {
 	// Open returns a new session. It is safe for concurrent use.
 	Open() Session

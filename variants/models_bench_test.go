@@ -11,7 +11,7 @@ import (
 // A costPair returns one operation without and with a cost.
 type costPair func(open func() contract.Model) (without, with func(i int))
 
-// BenchmarkForcedCosts measures what the contract adds to the models; see docs/designs.md.
+// BenchmarkForcedCosts measures what the contract adds to the models; see results/listings/models.md.
 func BenchmarkForcedCosts(b *testing.B) {
 	all := []string{"procarray", "readview", "commitcache"}
 	for _, c := range []struct {

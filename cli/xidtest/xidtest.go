@@ -1,15 +1,3 @@
-// Package xidtest runs the checks of xbench on your engine, in your own go test:
-//
-//	func TestEngine(t *testing.T)    { xidtest.Check(t, newEngine) }
-//	func TestSchedules(t *testing.T) { xidtest.Explore(t, newEngine) }
-//
-// Each call of newEngine must return a new engine. Its type E may be unexported, or be declared in a test file. It
-// needs the methods of an [xids.Engine], a [timestamp.Engine], a [core.SessionManager] or a [core.Manager].
-//
-// Counts limit the work, and -short lowers them. With -v, a test that passes says what it has not checked.
-//
-// Both functions start the test again in other processes, which end within the call. So TestMain and the test run
-// several times up to that call, but only once beyond it. The manual's page on your own design has further limits.
 package xidtest
 
 import "testing"

@@ -30,6 +30,14 @@
 // guess the xid of a running AllocateCommitted and finish it first. The checker
 // therefore leaves the state of such an xid open until a result determines it.
 //
+// A manager with only sessions also runs a translation of each program, named NAME-in-sessions. A call without a
+// counterpart, such as Pin, is left out. After each execution, its sessions are closed, and its horizon must catch up.
+// That check is skipped if a lagging horizon needs over eight transactions.
+//
+// A counterexample writes a snapshot as "{1} below 3" if it sees the commit of xid 1, and no xid from 3 on. The
+// contents are read only in the end, so a failure can blame a snapshot that was right when it was taken. A manager's
+// goroutines get the letters after those of the program's threads.
+//
 // # Builds
 //
 // Without the sim tag the variants make no accesses that can be scheduled, and a
@@ -45,7 +53,12 @@
 //
 // docs/verification.md has the main ones. The others are:
 //
-//   - The sim build has 2 initial guard slots and a clock period of 2, instead of 16.
+//   - The sim build has 2 initial guard slots and a clock period of 2, instead of 16. It reduces a built-in variant's
+//     parameters to 16, replaces the choice of a cursor or shard, and lacks the wait of colliding scans.
+//   - In a built-in manager, it finds data races only on the fields of type sync.Cell. go test -race covers the others.
+//   - Each search of the progress check ends after 3000 executions of up to 1000 steps, so it can miss a rare wait.
+//   - The starvation check runs one schedule, and assumes that locks are granted in turn. It counts atomic and lock
+//     operations, so it underestimates a retry that copies a large array.
 //   - Without -with, a standard lock or atomic in a closure or package-level variable is noticed
 //     only if it changes a reordered execution or blocks the scheduler. In the second case
 //     explore.Run hangs.

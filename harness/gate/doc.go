@@ -69,6 +69,15 @@
 // each function also starts on a cache line. Orders still differ, so the error bounds are approximate, and a benchmark
 // that may be slower gets further ones, unless Layouts is 1. A Go before 1.23 has one order, and a note warns of that.
 //
+// In simulations, the bound on a false PASS holds while a benchmark's time has a standard deviation of up to 4.5 %
+// between link orders. Go 1.23 and 1.24 widen that. The first command measures it, and the others repeat the
+// simulations:
+//
+//	go test ./harness/gate/internal/experiment -run '^$' -bench LinkOrders -benchtime 1x \
+//		-linked "$PWD/harness/gate/workloads" -linked-bench 'Workload/^txn$/^variant=epoch$'
+//	go test ./harness/gate/internal/experiment -run LinkOrderErrorRates -v -simulations 1000
+//	go test ./harness/gate/internal/experiment -run QuickErrorRates -v -simulations 200
+//
 // # Unchanged code
 //
 // If the test binaries differ, the gate compiles the changed packages and their importers again, and compares the
@@ -92,6 +101,11 @@
 //   - There is a -setup, or a file in the repository has changed that could be data. This also applies to equal
 //     binaries.
 //
+// Every changed or untracked file could be data, with two exceptions. Go sources, module files, Markdown files and
+// hidden files are data only in a testdata folder. Git-ignored files, and untracked files in the current folder, are
+// not data. The gate also misses a dependence on unused global variables, through false sharing or the Go GC. A
+// benchmark that is worse in every round of the first look is still measured in full.
+//
 // # Long samples
 //
 // Both sides run the same count. It aims at the chosen length on the faster side, at most twice as
@@ -105,11 +119,50 @@
 // that takes at most a tenth of the budget. One long block upholds or refutes a FAIL of
 // allocations, even under external load; growth that only long samples show needs seven.
 //
+// The check takes about half a minute for each benchmark of a changed package, or two minutes if the samples disagree.
+//
+// A cost that each process pays once is left out, with a note. It still counts if it causes less than half of the
+// growth in a long sample, or doubles that sample's time. It also counts if a long sample has fewer than three times
+// the iterations of a short one. Beside such a cost, up to 3 B/op can pass as rounding.
+//
+// # Reports
+//
+// The table leaves out a PASS unless it is 5 % slower, allocates more or has a changed metric. The change comes from
+// samples that ran next to each other, and the time applies it to the base's median. Each end of the interval is a 95 %
+// bound. With fewer than seven blocks, the table has only their range. The profiles of a FAIL stay in
+// .git/xbench-gate-profiles.
+//
+//	outcome                            JSON list                  JUnit
+//	PASS, FAIL, ERROR                  benchmarks                 passed, failure, error
+//	INCONCLUSIVE                       benchmarks                 skipped
+//	accepted with -accept              benchmarks, with accepted  skipped
+//	new, with -allow-new               new                        skipped
+//	removed, with -allow-removed       removed                    skipped
+//	calls b.Skip on both sides         skipped                    skipped
+//	optional, with only a first look   unmeasured                 skipped
+//
+// The last five do not affect the exit code. If all benchmarks are new, the gate exits with 0. If some were removed and
+// none was compared, the run is INCONCLUSIVE. A benchmark with unchanged code has the field identical, and also
+// unreached if the binaries differ. Its long.status is agreed if the short verdict stands, and decided if the long
+// samples replace it. It is disputed if they contradict it without a verdict, which is INCONCLUSIVE. It is unchecked if
+// they were too few.
+//
+// The reports have the names of benchmarks and metrics, and the compiler's errors, but nothing that a benchmark prints.
+// If one fails or skips itself, the log gets the first line of its panic, or else its last 40 lines on each stream,
+// unchanged.
+//
+// An interrupted gate resumes from .git/xbench-gate, unless the code has changed. Give -fresh if other inputs have
+// changed.
+//
 // # Differences from go test
 //
 // The base is a clone in GOTMPDIR, TMPDIR, /tmp, /var/tmp or beside the working tree, whichever is the first
-// outside the repository. Each side has its own GOBIN, first on its PATH. docs/gate.md has the main differences.
+// outside the repository. Each side has its own GOBIN, first on its PATH.
 //
+//   - A benchmark cannot use what an earlier benchmark or test has left in memory. If it passes alone, but is worse
+//     after the earlier benchmarks in the first look, it is INCONCLUSIVE.
+//   - The base lacks the files that git ignores, unless -setup creates them. A replace directive or a symbolic link
+//     into the repository leads into the base's clone.
 //   - Both sides share HOME, TMPDIR, GOPATH, Go's caches and replaced modules outside the repository. An absolute
 //     path in the source or in -test-flags leads both to the same file. A go.work outside needs GOWORK=off.
 //   - A relative path that leaves the repository finds nothing on the base.

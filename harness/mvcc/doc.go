@@ -27,8 +27,10 @@
 // manager is ReservesUniqueKey, which must be atomic with the claim of the key. The
 // manager calls back only to write a stamp, when the caller holds no latch.
 //
-// With [Options.Unlatched], most reads use a copy of the row's newest versions instead, which
-// a sequence lock protects.
+// With [Options.Unlatched], most reads use a copy of the row's newest versions instead, which a sequence lock protects.
+// Otherwise all readers of a hot row would write its latch. The copy has three versions, and serves only [Txn.Value] at
+// snapshot isolation, on rows of [Store.Fill] with 64-bit values. So xbench check -isolation does not test it. A
+// manager with only sessions must tolerate stale marks for it. Every write takes the latch.
 //
 // # Hint bits
 //
@@ -43,6 +45,28 @@
 //
 // By default, readers ignore the hints and ask their snapshot, so that a recorded history
 // tests the manager's answers; see also [Options.KeepAborted]. [Options.Hints] is the faster alternative.
+//
+// # CSN hints
+//
+// With [Options.Hints] on a [core.Sequencer], a commit notes its CSN beside its xid in each new version. It skips a row
+// whose latch is busy, because the xid stays valid. A CSN above 48 bits gets no hint, and epoch-tsc reaches that after
+// about a day. readview knows only the CSN of a session's Commit. rwmutex, sharded and procarray have no CSNs.
+//
+// The vacuum then removes a version once every guard sees a later one that has a hint, and only every eighth vacuum
+// prunes. Deleted rows still wait for the horizon. While an xid is pinned, the vacuum keeps the versions of all new
+// commits. BeginAt refuses a snapshot that such a vacuum has passed, unless a guard holds that snapshot.
+//
+// With [Options.Intervals] on a [core.GuardLister], it also removes the versions between two guards. That needs the
+// hints of a version and of a later one. The newest version of a deleted row stays, because an older writer must find
+// the conflict.
+//
+// # Calls of the manager
+//
+// Some managers take a global lock in almost every call, so the store makes few. At snapshot isolation, a reader calls
+// Retain and Release, and a writer also calls Begin, and Commit or Rollback. A vacuum calls OldestRequired, Retain,
+// Release and PruneAborted. Without guards, it removes only the versions of aborted transactions. A serializable
+// transaction records each delete as a read too, or the delete of a missing key would not conflict with a concurrent
+// insert.
 //
 // # Sessions-only managers
 //

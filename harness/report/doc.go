@@ -10,4 +10,6 @@
 // and neither does a subset.
 // A violation counts until a newer check of the same kind passes that variant on the same program or workload.
 // The short check of xbench run resolves only a violation that it found itself, and only if the code has changed.
+//
+// The page has no script. To stay near 1.5 MB, a large one leaves out tooltips and its last plots, but no table.
 package report

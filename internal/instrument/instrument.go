@@ -1,31 +1,3 @@
-// Package instrument rewrites packages for the model checker or for the simulated machine.
-//
-// The rewritten files import xidlab/sim/sync in place of sync, report plain memory accesses to
-// xidlab/sim/hook, and get repeatable map orders and random numbers from that package. For the
-// model checker it also has their goroutines, channels and clocks. Every
-// statement keeps its line number. Code whose execution cannot be controlled in this way is
-// rejected with a [Refusal].
-//
-// # Blind spots
-//
-// docs/verification.md has the main ones. The others are:
-//
-//   - A batch is recognized by a comparison of its length with a constant, a capacity or a name such as maxBatch.
-//     So the verdict does not name an unfilled batch behind a test such as n%64 == 0.
-//   - Functions of slices and sort count as reading the whole slice.
-//   - An execution that the search breaks off ends its goroutines without Close.
-//   - A library older than Go 1.22 gets a new loop variable in each iteration, which hides bugs in
-//     their capture, and breaks code that relies on one variable.
-//   - A value receiver that an embedded field promotes is copied without a check.
-//   - Where Go leaves the order open, a variable may be read before a call that the compiler would
-//     run first: v := m.set[f()] uses the old map if f replaces it.
-//   - It misses the accesses of a conversion from a slice, and of an append to the result of a
-//     call.
-//   - Each thread iterates over all maps in one of two orders, and skips NaN keys and entries added
-//     to a plain map meanwhile.
-//   - Package-level state that code reaches only through a closure or an unsafe.Pointer is not restored.
-//     Interference between two managers is not tested.
-//   - A copy of a held lock is unlocked; go vet finds those.
 package instrument
 
 import (

@@ -1,4 +1,5 @@
-// Package limit has the limits on input files, which docs/limits.md lists. The worst file within them fits into 2 GiB.
+// Package limit has the limits on input files, which docs/measuring.md lists. The worst file within them fits into 2
+// GiB.
 package limit
 
 import (
@@ -45,7 +46,7 @@ func (l Limit) Check(n int64) error {
 	if n <= l.Most {
 		return nil
 	}
-	return fmt.Errorf("the file %w of %d %s; if it is the right file, shorten it, or see docs/limits.md", ErrExceeded, l.Most, l.unit)
+	return fmt.Errorf("the file %w of %d %s; if it is the right file, shorten it, or see docs/measuring.md", ErrExceeded, l.Most, l.unit)
 }
 
 // Reader returns a reader that fails once r has given more bytes than the limit.

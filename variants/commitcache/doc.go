@@ -34,7 +34,7 @@
 // # Departures
 //
 // The contract of package core forces these differences from the original
-// (docs/designs.md has the benchmark):
+// (results/listings/models.md has the benchmark):
 //
 //   - A registered snapshot also protects younger ones. So one old-commit map keeps
 //     every evicted commit that is newer than the oldest, at about eight bytes each.

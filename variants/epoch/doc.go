@@ -90,7 +90,15 @@
 //   - All cursors find their segments through one shared table. If each pointed to its own segment, every idle cursor
 //     would keep an array in memory.
 //   - An atomic store is a locked instruction on x86-64. So atomic.StorePlain serves where other threads may safely see
-//     the value a little later; CONTRIBUTING.md has the rules.
+//     the value a little later; its comment has the rules.
+//   - A new session takes its xids from the shared cursors for 1,024 transactions, so a rarely used one wastes no
+//     block.
+//   - Each horizon seals the rest of every block. If one follows every commit, all threads share one xid counter
+//     instead.
+//   - Replay uses steps only after a run of about 130 close records. A log that skips more than 32 xids for each record
+//     on average gets none.
+//   - Avoid very large segments. If compacting one takes a whole time slice, each goroutine that tries may be preempted
+//     before it finishes, and no memory is freed.
 //   - The fast paths are inlined, and a snapshot is written directly into its result variable.
 //   - VisibleBatch reads each row once. Separate passes for the creators and the deleters are slower.
 //
@@ -107,5 +115,19 @@
 //	commitlog  I4, I6, I9, I13, I14, I16, I18, I24, I25 stores and compacts the status words
 //	epoch      I5, I8, I17, I19                         snapshot.go, horizon.go, commit.go, deferred.go
 //
-// docs/epoch.md has a reading order, figures, and the bytes that each cause of growth costs.
+// Read the files in this order:
+//
+//  1. clock/clock.go, status/word.go, status/steps.go and commit.go show why a commit cannot change an answer.
+//  2. commitlog/log.go, commitlog/lookup.go and snapshot.go show how a snapshot answers.
+//  3. guards/slot.go, guards/owners.go, retain.go, owner.go and horizon.go show why a vacuum cannot pass a guard.
+//  4. allocator/allocator.go and begin.go hand out the xids.
+//  5. commitlog/compact.go, commitlog/long.go, commitlog/reuse.go and prepare.go bound the memory.
+//  6. prunes/rule.go, prune.go and deferred.go make aborts disappear at one instant.
+//  7. status/group.go, commitlog/gap.go, commitlog/step.go, group.go and replay.go commit several xids atomically.
+//  8. guards/lease.go and session.go make a session faster.
+//
+// docs/epoch.md has figures, and the bytes that each cause of growth costs. This command prints the bytes per
+// transaction:
+//
+//	go test -run - -bench Memory -benchtime 1x -xids 100000000 ./variants/epoch
 package epoch

@@ -68,6 +68,8 @@ const (
 	// It needs linux/amd64, and counters that pass a check. The first manager of a process
 	// runs the check, which takes milliseconds on an idle machine and gives up after about
 	// three seconds. If it fails, managers use the Logical clock: see [Manager.Fallback].
+	// It needs an invariant counter from Intel, AMD, Centaur, Hygon or Zhaoxin, and tsc among the kernel's
+	// clock sources. The counters may differ by 8192 ticks. Measuring that on several CPUs needs GOMAXPROCS above 1.
 	//
 	// The counters must stay as they were checked. Do not choose Hardware if the machine
 	// may be suspended or migrated, or the process moved to other CPUs. A manager that

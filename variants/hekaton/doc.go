@@ -35,7 +35,7 @@
 //
 //   - The store locks a whole stripe of a table to write a version or its stamp, where Hekaton uses no latches. So does
 //     a reader, unless it finds its version in the copy of the row; see the store's option Unlatched.
-//     Write-back also searches the version chain from its newest end. docs/designs.md has the measured cost.
+//     Write-back also searches the version chain from its newest end. results/listings/models.md has the measured cost.
 //   - A reader waits for a writer that has said preparing but has not published its end timestamp, and keeps
 //     any latch meanwhile. Hekaton's readers continue, and wait only before they return results. The sources do not
 //     say how it orders these two steps.

@@ -25,7 +25,7 @@
 // # Departures
 //
 // The contract of package core forces these differences from the original
-// (docs/designs.md has the benchmark):
+// (results/listings/models.md has the benchmark):
 //
 //   - A session is a connection. A plain call names none, so its snapshot borrows one under
 //     an uncontended mutex.

@@ -73,7 +73,7 @@ func table(reports []*findings) string {
 	for _, l := range shownLevels {
 		fmt.Fprintf(&b, "  %-20s%s\n", judged(l), expected(l))
 	}
-	b.WriteString("conflicts: transactions aborted by a write conflict or a duplicate key; refused: serialization\nfailures; the manual's page on isolation explains the anomalies\n")
+	b.WriteString("conflicts: transactions aborted by a write conflict or a duplicate key; refused: serialization\nfailures; docs/verification.md explains the anomalies\n")
 	if left > 0 {
 		fmt.Fprintf(&b, "note: %d runs of the first round did not fit in the time limit: use a longer -duration\n", left)
 	}

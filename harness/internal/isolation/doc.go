@@ -21,6 +21,28 @@
 // Versions have nonzero numbers that are unique per key. Version 0 is the initial state: an
 // empty list or an unwritten register.
 //
+// # Anomalies and levels
+//
+// T2 depends on T1 if it overwrote a version that T1 wrote (ww), read one that T1 wrote (wr), or overwrote one that T1
+// read (rw). docs/verification.md lists the cycles, and calls an rw edge a missed write. A history without invalid
+// reads meets snapshot isolation exactly if every cycle has two rw edges in a row (Cerone, Gotsman 2016). If a history
+// has G-single cycles, the output may omit some of its long forks. Every level also forbids these anomalies:
+//
+//   - A garbage read returns a value that nobody wrote, and duplicate elements are one element that is read twice.
+//   - An incompatible order means that no order of the versions explains the reads.
+//   - An internal anomaly is a transaction that misses its own write.
+//
+// A cycle through a scan is marked "predicate", and repeatable read allows it. A cycle that needs the order of one
+// client's transactions is marked "process order", and only the strong-session and strict levels forbid it. One that
+// needs real time is forbidden only by the strict levels. Neither form of read committed forbids reading an outdated
+// version.
+//
+// The levels may also be named PL-2, PL-2.99, PL-SI, PL-3, conflict-serializable, PL-SS and strong-LEVEL. On the store,
+// a manager must meet the strict form of each level, with and without CSN hints.
+//
+// Writes that nobody has read can leave the order of versions open. The search for one is NP-complete, so it has a step
+// limit.
+//
 // # The text form
 //
 // The text form is easy to read and to write by hand:
@@ -52,6 +74,12 @@
 //
 // # Jepsen's histories
 //
+// Histories of list-append and of registers are read, as EDN or JSON:
+//
+//	{:type :ok, :f :txn, :value [[:append 34 5] [:r 34 [2 1 5]]], :process 2, :time 7}
+//	{"type": "ok", "f": "txn", "value": [["w", "x", 0], ["r", "y", null]], "process": 3, "time": 8}
+//
+// A transaction of type :info may have committed, and one of type :fail has not. The nemesis is ignored.
 // Invocations and completions are paired by :process, and must list the same operations. They are ordered by :time,
 // then by :index, then by their position; a field counts only if every transaction has it. A time is a number
 // or an RFC 3339 string. A read of 0 that nobody wrote is the register's initial version. Other fields are ignored.

@@ -31,7 +31,7 @@ const notHistory = "expected %q in the first line, or a Jepsen history in EDN or
 
 // Read reads a history in the text form or in Jepsen's EDN or JSON (see ReadEDN); file is the
 // name used in errors. Errors in the contents are of type *SyntaxError. A returned history is
-// valid. docs/limits.md lists the limits on its size.
+// valid. docs/measuring.md lists the limits on its size.
 func Read(file string, r io.Reader) (*History, error) {
 	b := bufio.NewReaderSize(r, 1<<16)
 	head, err := b.Peek(b.Size())

@@ -15,7 +15,7 @@ import (
 )
 
 // The trace gives a manager with plain calls other work than a manager with only sessions. The two benchmarks of this
-// file remove that difference in opposite ways; see docs/traces.md.
+// file remove that difference in opposite ways; see package replay.
 
 const replayWorker = "../../trace/replay/worker.go"
 

@@ -1,5 +1,16 @@
 // Package oltp has workloads in the manner of YCSB and TPC-B. They run on the store of package
 // mvcc at snapshot isolation, beside a vacuum, and check the sums of their tables.
+//
+// A worker yields in every eighth transaction, as a connection waits for its client. A yield takes the global lock of
+// Go's scheduler, so n parallel workers yield only once in about 2n transactions if n is at least 8. One vacuum starts
+// every 2,048 transactions. The store runs with CSN hints, intervals and reads without a latch.
+//
+// A worker that waits for a flush yields instead of sleeping, because Go rounds short sleeps up. So the CPUs look busy.
+// The parameter work is a fixed number of multiplications, so a preempted worker still owes the rest.
+//
+// The metrics are flush-wait-us, cpu-ns/op for the whole process, and write-conflicts-percent. With the parameter hold,
+// retained-versions counts the old versions after a last vacuum, heap-growth-MiB includes the store and the manager,
+// and scan-ms is the mean time of one scan. The reader must still see the first value of every row at the end.
 package oltp
 
 import (

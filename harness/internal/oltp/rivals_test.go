@@ -22,7 +22,7 @@ var rivals = flag.String("rivals", "epoch,hekaton",
 	"BenchmarkRivals compares the first of these with the others, `VARIANT[@COMMIT],...`; floor is an unsafe upper bound")
 
 // BenchmarkRivals reports throughput ratios in the scorecard's six cases of the store. An iteration takes one
-// sample of each rival in each case, in random order. Each commit has its own process; see CONTRIBUTING.md.
+// sample of each rival in each case, in random order. Each commit has its own process and its own sampler.
 // Two processes of one program differ by a few per cent for as long as they live, so each iteration has new ones.
 func BenchmarkRivals(b *testing.B) {
 	var cases []string

@@ -1,6 +1,9 @@
 // Package patterns defines the usage patterns: small workloads that together call every operation of package core.
 // They show where a manager is slow outside the usual workloads. Unlike the mixes of package workload, they check only
 // that no call fails, and they record no latencies.
+//
+// To add a pattern, add a row to table.go. The row gives a name, the usual size or 0, the capabilities that the pattern
+// needs, its untimed preparation and its operation. A manager that lacks one of these capabilities skips the pattern.
 package patterns
 
 import (

@@ -1,4 +1,3 @@
-// Package sheet writes the cases of runs as a CSV table for a spreadsheet. docs/report.md describes its columns.
 package sheet
 
 import (

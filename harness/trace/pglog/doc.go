@@ -1,5 +1,5 @@
 // Package pglog makes traces from the logs of PostgreSQL: stderr, csvlog and jsonlog.
-// docs/traces.md says how to record a log and what a log cannot show.
+// docs/workloads.md says how to record a log.
 //
 // A host's wrapper, such as syslog, is removed first. A reader for each format then yields entries.
 // Each entry becomes a record of its process,
@@ -62,10 +62,45 @@
 //
 // The [Report] counts, by kind, the entries that were not understood or were approximated.
 //
+// The trace has every transaction that reads, writes, opens a block or fails. A lone SET, SHOW, PREPARE or VACUUM is
+// left out. A prepared transaction stays open until COMMIT PREPARED or ROLLBACK PREPARED. A statement with more than a
+// million names is read only up to there. A syslog time without a year is read as UTC within the past year. A log that
+// is no export of a log service must start with its oldest line, unless session ids and line numbers give the order.
+//
+// # What a log cannot show
+//
+// The import always warns of these gaps:
+//
+//   - With log_statement = mod, the log lacks BEGIN, COMMIT and reads. A transaction without an end is rolled back.
+//   - A transaction inside CALL or DO appears as a commit without reads or writes.
+//   - If one line has several statements, an error goes to the statement that fits it best.
+//   - After a crash, an unfinished autocommit statement counts as committed.
+//   - Without %v and %x in the prefix, the xids are inferred from the text of the statements.
+//   - Without %d or log_connections, all tables count as being in one database.
+//
+// It warns of these only if the log reveals them:
+//
+//   - An autocommit query whose function or trigger writes gets no xid.
+//   - An autocommit write, or a write under a savepoint, gets an xid even if it changed no row.
+//   - A server that logs only slow or sampled statements omits the rest.
+//   - The default isolation level is not logged, so the transactions use read committed.
+//
+// It never warns of these:
+//
+//   - Without log_disconnections, a client's open transaction is rolled back at the end of the log. The report counts
+//     these.
+//   - Primary keys are guessed from the names of columns.
+//   - A statement touches only the tables that it names, and none behind views, partitions, foreign keys or triggers.
+//
 // # Memory
 //
 // A trace takes 24 bytes for each operation, 32 and its text for each object, and 16 and its name for each
-// session. Beyond the bound in docs/traces.md, an import needs up to seven times its largest message, and its zstd
+// session, which is about four times its file. Each connection in the log adds about 250 bytes.
+// Beyond the bound in docs/workloads.md, an import needs up to seven times its largest message, and its zstd
 // window or xz dictionary of at most 128 MiB. Each log stream, open transaction and SQL PREPARE adds up to
 // 400 bytes, and a session's first PREPARE adds 2 KiB. The import leaves 256 MiB of the available memory unused.
+//
+// The temporary file can grow to the size of the uncompressed log. If it cannot be written, the rest stays in memory.
+// Under a ulimit -v below about 2 GB, a long import can crash, because the Go runtime reserves most of that address
+// space.
 package pglog

@@ -13,7 +13,7 @@ import (
 // number of times.
 //
 // The server's own parser is not used: libpg_query needs cgo, and its tree of a long INSERT
-// is far larger than the memory that docs/traces.md allows. Instead, the tests in
+// is far larger than the memory that docs/workloads.md allows. Instead, the tests in
 // internal/test/integration/postgres compare this parser with the server's locks.
 //
 // The meaning of a name depends on later text: FOR UPDATE follows FROM, and WITH RECURSIVE

@@ -18,7 +18,7 @@ import (
 
 var directions = map[Order]logwrap.Direction{"": logwrap.Undecided, oldestFirst: logwrap.OldestFirst, newestFirst: logwrap.NewestFirst}
 
-const otherServiceRemedy = "for a log service that docs/traces.md does not list, extract the server's lines, oldest first, with jq -r"
+const otherServiceRemedy = "for a log service that docs/workloads.md does not list, extract the server's lines, oldest first, with jq -r"
 
 // unwrap returns the text of in without a host's wrapper, or in itself if it has none.
 func (im *importer) unwrap(in *input) (*input, error) {

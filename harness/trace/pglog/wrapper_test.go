@@ -238,7 +238,7 @@ func TestWrapperRefusals(t *testing.T) {
 		{`[{"a":1}]`, errForeign, "jq"},
 		{`[{"a":[1,{}],"b":{"c d":"LOG:  statement: begin"}}]`, errForeign, "jq -r"},
 		{`{"properties":{"text":"LOG:  statement: begin"}}` + "\n", errForeign, "jq -r"},
-		{`{"insertId":"a","protoPayload":{"request":{"@type":"PgAuditEntry"}}}`, errForeign, "docs/traces.md"},
+		{`{"insertId":"a","protoPayload":{"request":{"@type":"PgAuditEntry"}}}`, errForeign, "docs/workloads.md"},
 		{stderrOf("1 LOG: AUDIT: SESSION,1,1,READ,SELECT,,,select 1,<not logged>"), errNoStatements, "log_statement = all"},
 		{"Mar  4 10:00:01 db postgres: u@d LOG:  statement: begin\n", errPrefix, "no process id"},
 		{"<134>1 2026-03-01T10:00:00Z db postgres - - - [1-1] u@d LOG:  statement: begin\n", errPrefix, "no process id"},

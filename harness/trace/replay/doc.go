@@ -33,4 +33,8 @@
 // On a core.SessionsOnly, every snapshot is a guard, which lasts until the session's next snapshot or the end of
 // the transaction. An autocommit write calls Begin and Commit. Lookups name marks. A trace with savepoints or
 // serializable transactions needs [Load.Reduced].
+//
+// Such a manager writes no timestamps back here, because a replay has no rows. The other managers get extra calls
+// instead: OldestActive, PruneAborted, and lookups of aborted xids and of the newest xid. The paper measures these
+// differences.
 package replay

@@ -22,7 +22,14 @@
 // "undecided"; more samples may decide it. A sample affected by external load is dropped together
 // with the other sample of its pair, by a rule that does not use the measured times.
 //
+// With 20 cases, each needs ten pairs. The column lag-1 shows how much each pair resembles the one before it. If it is
+// far from 0, the interval may be too narrow. The cases of the store stage have a table and a joint confidence of their
+// own. A case that needs more CPUs than one of two runs had is undecided.
+//
 // # Outputs of go test
+//
+// A verdict on one benchmark needs -count 4, on 20 it needs 6, and on 1000 it needs 9. Files from different processors
+// or systems are refused.
 //
 // B/A is the Hodges-Lehmann estimate, with the interval of the Mann-Whitney U test. That assumes independent
 // samples whose distributions differ by a factor. Samples with the same package, name and configuration are pooled.

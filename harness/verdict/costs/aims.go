@@ -65,7 +65,7 @@ const serializable = "serializable, 4 reads, 2 writes"
 // rest is left to noise.
 var unchanged = bound{Alone: 1.25}
 
-// aims is the table of docs/listings/costs.md. The package comment derives it.
+// aims is the table of results/listings/costs.md. The package comment derives it.
 func aims() []aim {
 	lines := []aim{
 		{variant: blocks, label: "Begin, Commit", load: "txn", bounds: [2]bound{{F1: 2, C: 6}, unchanged}},

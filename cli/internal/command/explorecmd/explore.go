@@ -60,8 +60,8 @@ func Command(inv *base.Invocation) *flagset.Command {
 interleavings against the sequential specification until the budget is spent.
 Each violation is minimized, and saved as HTML and as a file for -replay. The shortest is printed.
 The last line says PASS, FAIL or NO VERDICT, and what was not checked.
-xbench first compiles itself with -tags sim, so it needs the go command. The manual's
-page on verification has the method and its limits.
+xbench first compiles itself with -tags sim, so it needs the go command. The method and
+its limits are in docs/verification.md.
 
 EXAMPLES
   xbench explore                                         all programs, until -budget is spent

@@ -41,7 +41,7 @@ log_min_duration_statement = 0. Entries that cannot be interpreted are counted b
 kind. A warning says what the log cannot show.
 Only the trace is held in memory; a long log passes through a temporary file in
 TMPDIR, or through memory if that file cannot be written. A trace that does not
-fit into memory is refused. See docs/traces.md.
+fit into memory is refused. See docs/workloads.md.
 
 EXAMPLES
   xbench import /var/log/postgresql/postgresql-15-main.log -o shop.trace

@@ -36,7 +36,7 @@ of them. From a folder, the newest file of each kind and variant is used. All ru
 come from one machine. The default is the folder of the newest run under ` + base.ResultsDir + `, or else
 under ` + paperDir + `.
 
-The HTML report is one file that works offline; each plot can be saved as SVG or PNG.
+The HTML report is one file that works offline; xbench plot exports a plot.
 The Markdown report fits a pull request.
 
 EXAMPLES

@@ -1,9 +1,3 @@
-// Package scale checks a manager at the sizes at which the store ranks it. A recorded history of that size would take
-// too long to check, so each reader checks its own answers; see reader.
-//
-// Each phase of the check has a new manager. In the first, many workers read and commit at once. Each later one ages
-// something that the manager must remember: a guard, the snapshot of a transaction, a writer, an abort, a pin, an
-// unfinished commit, or a crowd of readers and writers.
 package scale
 
 import (

@@ -5,6 +5,10 @@
 // manager. The vacuum has its own goroutine, because a worker that blocked in a prune would give
 // its CPU to a preempted one and hide the effect of the preemption. For the same reason the
 // workers count without locks.
+//
+// Each transaction takes a snapshot, asks whether one xid is visible, and commits, or rolls back once in ten times. A
+// wrong result, a panic or a minute without a transaction violates the contract. The whole process can need four times
+// the memory cap. verdict.go has the conditions for growth and for a stall.
 package endure
 
 import (
