@@ -32,7 +32,7 @@ func TestAnswers(t *testing.T) {
 	if err != nil || strings.Contains(v.text, "†") {
 		t.Fatalf("%v\n%s", err, v.text)
 	}
-	for step := range strings.FieldsSeq("scorecard predict badger padding rivals trace endurance thousand") {
+	for step := range strings.FieldsSeq("scorecard patterns predict badger padding rivals trace endurance thousand") {
 		if !slices.Contains(v.from, of(step).path) {
 			t.Errorf("the sources %v lack the result of %s", v.from, step)
 		}
@@ -77,7 +77,7 @@ func TestAnswers(t *testing.T) {
 
 	of("scorecard").run.Busy = true
 	v, err = table()
-	if err != nil || strings.Count(v.text, "×†") != 3 || !strings.Contains(v.text, "\n† Unreliable") {
+	if err != nil || strings.Count(v.text, "×†") != 1 || !strings.Contains(v.text, "\n† Unreliable") {
 		t.Errorf("the figures of a busy machine: %v\n%s", err, v.text)
 	}
 	s.files = slices.DeleteFunc(s.files, func(f *file) bool { return f.step.name == "badger" })
@@ -91,7 +91,7 @@ func TestHeadlineIsTheFirstSentence(t *testing.T) {
 	f := &file{step: match(run.Command), run: run}
 	e := &engine{store: &store{files: []*file{f}}}
 	shown := func(part string) string {
-		v, err := e.eval("output " + part)
+		v, err := e.eval("output " + part + " in=default")
 		if err != nil {
 			t.Fatal(err)
 		}

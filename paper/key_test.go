@@ -225,12 +225,13 @@ func TestNumbers(t *testing.T) {
 
 func TestFlagsOf(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
-		{"xbench run -explain -pinned=true -gc ballast -o x -duration 3s", "main"},
+		{"xbench run -variant all -workload all -explain -pinned=true -gc ballast -o x -duration 3s", "main"},
 		{"xbench run -costs -quick -o=y", "costs"},
 		{"xbench explore -save dir -budget 10s", "explore"},
 		{"xbench check -isolation -save z", "isolation"},
 		{"xbench check -save z", "check"},
-		{"xbench run", "scorecard"},
+		{"xbench run", "default"},
+		{"xbench run -variant all -workload all", "scorecard"},
 		{"xbench run -explain -pinned=true -gc=ballast -workload=txn", ""},
 	} {
 		got := ""

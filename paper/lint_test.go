@@ -17,8 +17,8 @@ func TestLintTexts(t *testing.T) {
 	}
 	linted := 0
 	for _, name := range list {
-		if strings.HasPrefix(name, "docs/") {
-			continue // what was measured for a design is told there with its date and command
+		if name != paperText && name != readmeText {
+			continue // the manual and the listings also state sizes and limits
 		}
 		text := testfile.Read(t, filepath.Join("..", name))
 		found, err := lint(name, text)

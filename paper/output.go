@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"strings"
 
 	"xidlab/harness/explore"
@@ -11,7 +12,7 @@ import (
 
 // outputVerbs are those that show what a command printed, as it printed it.
 var outputVerbs = map[string]verb{
-	"output": {"output explore|progress|mutants|headline|summary|details|rates", (*engine).output},
+	"output": {"output explore|progress|mutants|rates, or headline|summary|details [in=scorecard]", (*engine).output},
 }
 
 func (e *engine) output(c *call, _ style) (value, error) {
@@ -20,7 +21,7 @@ func (e *engine) output(c *call, _ style) (value, error) {
 	}
 	name := c.args[0]
 	if name == "headline" || name == "summary" || name == "details" {
-		return e.summary(name)
+		return e.summary(name, cmp.Or(c.opt("in"), "scorecard"))
 	}
 	if name == "rates" {
 		return e.rates()
@@ -59,8 +60,8 @@ func (e *engine) output(c *call, _ style) (value, error) {
 	return listing(b.String(), f.path), nil
 }
 
-func (e *engine) summary(part string) (value, error) {
-	card, f, err := e.card("scorecard")
+func (e *engine) summary(part, step string) (value, error) {
+	card, f, err := e.card(step)
 	if err != nil {
 		return value{}, err
 	}

@@ -35,7 +35,7 @@ const partVariants = "epoch,epoch/padding=false,epoch/block=1,epoch/block=8,epoc
 
 // plan lists them in the order in which -measure takes them.
 var plan = []step{
-	{name: "default", usual: time.Minute, about: "the README's first command", args: []string{"run"}},
+	{name: "default", usual: time.Minute, example: true, about: "the README's first command", args: []string{"run"}},
 	{name: "main", usual: 4 * time.Minute, about: "every variant and workload, pinned, Go GC on, with internal counters",
 		args: []string{"run", "-variant=all", "-workload=all", "-explain", "-pinned=true", "-gc=ballast", "-slices=40", "-duration=4m", "-endure=0", "-store=false"}},
 	{name: "scorecard", usual: 4 * time.Minute, about: "the whole contest, with every stage",

@@ -69,7 +69,7 @@ func sampleRun(command ...string) measured.Run {
 // sampleResults writes a folder of results.
 func sampleResults(t testing.TB, dir string) {
 	t.Helper()
-	for _, command := range [][]string{{"-explain", "-pinned=true", "-gc=ballast", "-quick"}, {"-costs"}} {
+	for _, command := range [][]string{{"-variant=all", "-workload=all", "-explain", "-pinned=true", "-gc=ballast", "-quick"}, {"-costs"}} {
 		run := sampleRun(command...)
 		rec, err := result.Create(dir, run)
 		if err != nil {

@@ -16,6 +16,7 @@ var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|sessions|store VARIANT [over=VARIANT] [in=scorecard]: over the baseline or a variant", (*engine).score},
 	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
 	"curve":   {"curve work=VALUE VARIANT [interval]: speed-up in the curve over work of the whole contest", (*engine).curve},
+	"split":   {"split store|manager|waiting|headroom VARIANT [in=default]: a part of a commit's time, or the gain without the last two", (*engine).split},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
@@ -132,6 +133,20 @@ func (e *engine) curve(c *call, s style) (value, error) {
 		}
 	}
 	return value{}, fmt.Errorf("the curve of %s has no speed-up of %s at work=%s", f.path, c.args[0], work)
+}
+
+func (e *engine) split(c *call, s style) (value, error) {
+	return e.ofLine(c, "default", func(_ *ranking.Verdict, l *ranking.Line) map[string]value {
+		if l.Split == nil {
+			return nil
+		}
+		part := func(ns float64) value { return numValue(ns, s.ns(ns)) }
+		gain := 1 + (l.Split.Manager+l.Split.Waiting)/l.Split.Store
+		return map[string]value{
+			"store": part(l.Split.Store), "manager": part(l.Split.Manager), "waiting": part(l.Split.Waiting),
+			"headroom": numValue(gain, s.number(gain)),
+		}
+	})
 }
 
 func (e *engine) endured(c *call, s style) (value, error) {

@@ -33,6 +33,7 @@ func tables() map[string]table {
 		"endurance": {"endurance", enduranceTable},
 		"rivals":    {"rivals", rivalsTable},
 		"badger":    {"badger", badgerTable},
+		"patterns":  {"patterns", patternsTable},
 		"costs":     {"costs", costsTable},
 		"explore":   {"explore", evidenceTable},
 		"mutants":   {"mutants", evidenceTable},

@@ -54,7 +54,7 @@ type job struct {
 // texts returns the paths of those with generated parts that exist.
 func (j *job) texts() (list []string, err error) {
 	candidates := []string{paperText, readmeText}
-	for _, pattern := range []string{"docs/*.md", "docs/listings/*.md"} {
+	for _, pattern := range []string{"docs/*.md", "results/listings/*.md"} {
 		docs, err := fs.Glob(os.DirFS(j.root), pattern)
 		if err != nil {
 			return nil, err

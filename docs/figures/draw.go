@@ -127,7 +127,7 @@ func log(c *canvas) {
 	c.text(0, 222, "small", "start", "xid 0")
 	c.text(700, 222, "small", "end", "the next xid is in one of the last two segments")
 	c.arrow("faint", 44, 218, 360, 218)
-	c.note(0, 246, "A segment is compacted once all its transactions have finished, at CSNs that every guard has reached.",
+	c.note(0, 246, "A segment is compacted once its transactions have moved out, or finished at CSNs that every guard has reached.",
 		"While a guard needs its CSNs, a frame stores them in fewer bits. Unpruned aborts take one bit per xid.",
 		"A snapshot references the directory that was current when it was taken.")
 }

@@ -22,12 +22,12 @@ func TestCurrent(t *testing.T) {
 		if err := xml.Unmarshal([]byte(want), new(struct{})); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		page := "epoch.md"
+		page, link := "docs/epoch.md", name
 		if name == "packages.svg" {
-			page = "packages.md"
+			page, link = "CONTRIBUTING.md", "docs/"+name
 		}
-		if !strings.Contains(testfile.Read(t, "../"+page), "]("+name+")") {
-			t.Errorf("docs/%s does not show %s", page, name)
+		if !strings.Contains(testfile.Read(t, "../../"+page), "]("+link+")") {
+			t.Errorf("%s does not show %s", page, name)
 		}
 	}
 }

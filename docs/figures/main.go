@@ -1,4 +1,4 @@
-// Command figures draws the figures of docs/epoch.md and docs/packages.md, one idea each:
+// Command figures draws the figures of docs/epoch.md and CONTRIBUTING.md, one idea each:
 //
 //	go run ./docs/figures
 //

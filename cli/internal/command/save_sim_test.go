@@ -63,9 +63,9 @@ func TestMistakes(t *testing.T) {
 	if f.Kind != evidence.KindMistakes || len(f.Explore.Searches) != 5 {
 		t.Fatalf("%+v", f)
 	}
-	page, err := os.ReadFile("../../../docs/listings/mistakes.md")
+	page, err := os.ReadFile("../../../results/listings/mistakes.md")
 	if err != nil || !strings.Contains(string(page), strings.TrimRight(text[:strings.Index(text, "\nsaved ")], "\n")+"\n```\n") {
-		t.Errorf("%v; docs/listings/mistakes.md does not have what explore -mistakes prints:\n%s", err, text)
+		t.Errorf("%v; results/listings/mistakes.md does not have what explore -mistakes prints:\n%s", err, text)
 	}
 	answers := map[string]string{ // those that are wrong
 		"off-by-one": "`Includes(s, x)` → true", "own-ceiling": "**`Includes(s, y)` → false**", "leaky-pool": "`Includes(s, y)` → true",

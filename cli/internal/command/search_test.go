@@ -109,18 +109,18 @@ func TestMutants(t *testing.T) {
 	}
 }
 
-// TestDocs: docs/listings has a row for each program and each mutant.
+// TestDocs: results/listings has a row for each program and each mutant.
 func TestDocs(t *testing.T) {
 	if !mutationtest.WithMutants(t) {
 		return
 	}
-	programs := testfile.Read(t, "../../../docs/listings/programs.md")
+	programs := testfile.Read(t, "../../../results/listings/programs.md")
 	for _, p := range search.Programs() {
 		if !strings.Contains(programs, " "+p.Name+" ") {
 			t.Errorf("no program %s: go run ./paper -measure -anew -only explore && go run ./paper", p.Name)
 		}
 	}
-	mutants := testfile.Read(t, "../../../docs/listings/mutants.md")
+	mutants := testfile.Read(t, "../../../results/listings/mutants.md")
 	for _, m := range mutant.All {
 		if !strings.Contains(mutants, "\n"+m.Name+" ") {
 			t.Errorf("no mutant %s: go run ./paper -measure -anew -only mutants && go run ./paper", m.Name)

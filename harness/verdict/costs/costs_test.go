@@ -292,9 +292,9 @@ func TestTheTable(t *testing.T) {
 			continue
 		}
 		row := strings.Join([]string{"", l.variant, l.label, orNone(l.bounds[0]), orNone(l.bounds[1]), ""}, " | ")
-		page := testfile.Read(t, "../../../docs/listings/costs.md")
+		page := testfile.Read(t, "../../../results/listings/costs.md")
 		if !strings.Contains(page, strings.TrimSpace(row)) {
-			t.Errorf("docs/listings/costs.md lacks the row\n%s", strings.TrimSpace(row))
+			t.Errorf("results/listings/costs.md lacks the row\n%s", strings.TrimSpace(row))
 		}
 		if len(l.label) > 36 || l.bounds == [2]bound{} {
 			t.Errorf("%q: too long for the table, or without an aim", l.label)

@@ -27,20 +27,20 @@ func TestReadmeQuotesTheTutorial(t *testing.T) {
 	atRoot(t)
 	quoted := block(t, testfile.Read(t, "README.md"), "text", 1)
 	first, last, _ := strings.Cut(quoted, "…\n")
-	output := block(t, testfile.Read(t, "docs/tutorial.md"), "output", 1)
+	output := block(t, testfile.Read(t, "docs/tutorial.md"), "output", 2)
 	if !strings.HasPrefix(first, "FAIL") || !strings.Contains(last, ".go:") ||
 		!strings.HasPrefix(output, first) || !strings.HasSuffix(output, last) {
 		t.Errorf("the README shows\n%s\nbut the tutorial has\n%s", quoted, output)
 	}
 }
 
-// TestTraceCommands runs the commands at the top of docs/traces.md.
+// TestTraceCommands runs the commands for traces in docs/workloads.md.
 func TestTraceCommands(t *testing.T) {
 	testsize.Compiles(t)
 	atRoot(t)
 	t.Parallel()
 	dir := workDir(t)
-	for command := range strings.Lines(block(t, testfile.Read(t, "docs/traces.md"), "sh", 0)) {
+	for command := range strings.Lines(block(t, testfile.Read(t, "docs/workloads.md"), "sh", 0)) {
 		out := run(t, dir, command)
 		for _, v := range []string{"rwmutex", "epoch"} {
 			if strings.Contains(command, "xbench run ") && !strings.Contains(out, v) {

@@ -80,27 +80,29 @@ func exampleModule(t *testing.T) shell {
 	return s
 }
 
-// install adds xidlab to a new module with the README's commands, and copies the example.
+const ownDesign = "docs/your-design.md"
+
+// install adds xidlab to a new module with the manual's commands, and copies the example.
 func (s shell) install() {
-	s.expect("set -e; "+block(s.T, testfile.Read(s.T, "README.md"), "sh", 1), 0)
+	s.expect("set -e; "+block(s.T, testfile.Read(s.T, ownDesign), "sh", 0), 0)
 	s.manager("mine")
 }
 
-// followReadme runs the commands of the README's section "Your own design" on the file that it names.
-func (s shell) followReadme() {
-	readme := testfile.Read(s.T, "README.md")
-	s.expect("set -e; "+block(s.T, readme, "sh", 1), 0)
-	for _, file := range regexp.MustCompile(`\((example/\S+)\) to `+"`(.*?)`").FindAllStringSubmatch(readme, -1) {
+// followManual runs the commands of the page "Your own design" on the files that it names.
+func (s shell) followManual() {
+	page := testfile.Read(s.T, ownDesign)
+	s.expect("set -e; "+block(s.T, page, "sh", 0), 0)
+	for _, file := range regexp.MustCompile(`\(\.\./(example/\S+)\) to\s`+"`(.*?)`").FindAllStringSubmatch(page, -1) {
 		testfile.Write(s.T, filepath.Join(s.dir, file[2]), testfile.Read(s.T, file[1]))
 	}
 	want := []string{`^ok\s+example.com/mvcc/mine`, `5 passed, 0 failed(?s:.*)\nPASS`, `\nPASS`, `throughput of mine`, `report.html`}
-	for i, line := range slices.Collect(strings.Lines(block(s.T, readme, "sh", 2))) {
+	for i, line := range slices.Collect(strings.Lines(block(s.T, page, "sh", 1))) {
 		s.expect(shortenedForSessions(line), 0, want[i])
 	}
 }
 
-// followReadmeInFull runs them on the example of the full interface.
-func (s shell) followReadmeInFull() {
+// followManualInFull runs them on the example of the full interface.
+func (s shell) followManualInFull() {
 	s.install()
 	want := [][]string{
 		{`no test files`},
@@ -112,7 +114,7 @@ func (s shell) followReadmeInFull() {
 	if testsize.Long() { // all workloads, and so a scorecard
 		want[3] = []string{`\nmine +\S+ +\S+ +grows\n`, `mine does not run .*core.Retainer`}
 	}
-	for i, line := range slices.Collect(strings.Lines(block(s.T, testfile.Read(s.T, "README.md"), "sh", 2))) {
+	for i, line := range slices.Collect(strings.Lines(block(s.T, testfile.Read(s.T, ownDesign), "sh", 1))) {
 		s.expect(shortened(line), 0, want[i]...)
 	}
 	s.expect("go tool benchstat -col /variant results/*/*.bench", 0, `mine`)
@@ -123,7 +125,7 @@ func TestExample(t *testing.T) {
 	atRoot(t)
 	t.Parallel()
 	s := besideClone(t)
-	s.followReadmeInFull()
+	s.followManualInFull()
 	s.expect("cat report.html", 0, `keeps a commit log in one slice`, `\d+ conformance checks`, `-save results -with ./mine`)
 	if testsize.Long() { // the terminal shows only the first caveats
 		s.expect("cat report.html", 0, `mine\s+lacks\s[^:]*Retainer`)

@@ -16,7 +16,8 @@ import (
 
 var install = flag.Bool("install", false, "test the installation: needs git and the module proxy, and compiles xidlab again")
 
-// TestInstallation follows the README and the tutorial in empty folders, with a repository and a commit.
+// TestInstallation follows the page "Your own design" and the tutorial in empty folders, with a repository and a
+// commit.
 func TestInstallation(t *testing.T) {
 	atRoot(t)
 	if !*install {
@@ -50,7 +51,7 @@ func TestInstallation(t *testing.T) {
 	t.Run("git URL", func(t *testing.T) {
 		hash := value(`git -C "$ROOT/xidlab" rev-parse --short HEAD`)
 		s := user(t, "XIDLAB="+release.Path+"@"+hash, "GOPRIVATE="+host, "GOPROXY="+proxies)
-		s.followReadme()
+		s.followManual()
 		s.expect("go tool xbench version", 0, `^xbench `+release.Version+`,`)
 		s.expect("cat results/*/*Z.json", 0, `"xbench": *"`+release.Version+`"`)
 		s.dir = t.TempDir()

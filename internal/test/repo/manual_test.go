@@ -17,11 +17,9 @@ func TestManualCommands(t *testing.T) {
 	atRoot(t)
 	t.Parallel()
 	dir := workDir(t)
-	for _, page := range []string{"docs/verification.md", "docs/isolation.md"} {
-		for command := range strings.Lines(block(t, testfile.Read(t, page), "sh", 0)) {
-			if run(t, dir, command) == "" {
-				t.Errorf("%s: no output from %s", page, command)
-			}
+	for command := range strings.Lines(block(t, testfile.Read(t, "docs/verification.md"), "sh", 0)) {
+		if run(t, dir, command) == "" {
+			t.Errorf("no output from %s", command)
 		}
 	}
 }
@@ -35,7 +33,7 @@ var (
 // TestLinks checks that the documents link to existing files and headings.
 func TestLinks(t *testing.T) {
 	atRoot(t)
-	for _, pattern := range []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs/*.md", "docs/listings/*.md", "paper/*.md", "results/README.md"} {
+	for _, pattern := range []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs/*.md", "results/listings/*.md", "paper/*.md", "results/README.md"} {
 		pages, err := filepath.Glob(pattern)
 		if err != nil || len(pages) == 0 {
 			t.Fatalf("no pages match %s (%v)", pattern, err)

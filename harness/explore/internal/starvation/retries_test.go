@@ -17,7 +17,7 @@ import (
 
 // TestRetries measures the retries of epoch, and compares them with the documented table.
 func TestRetries(t *testing.T) {
-	const file = "../../../../docs/listings/retries.md"
+	const file = "../../../../results/listings/retries.md"
 	const heading = "| operation | alone | added by one interruption | completes from period |"
 	table := "\n|---|--:|--:|--:|"
 	for _, op := range catalog.Operations {
