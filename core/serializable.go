@@ -18,12 +18,11 @@ import (
 // -> P -> W in which W committed first; R may be W. If R is read-only, the
 // structure is dangerous only if W committed before R's snapshot.
 //
-// False positives are allowed: a manager may treat nearly simultaneous commits as
-// having happened in either order, and may promote many single-key reads to a
-// read of their collection or scope. It may also summarize the commits that are
-// concurrent with a transaction, once they have more than eight reads and writes, and
-// assume any conflict with them. A transaction that is concurrent with no
-// other registered transaction never gets a serialization failure.
+// False positives are allowed: a manager may treat nearly simultaneous commits as having happened in either order, and
+// may promote many single-key reads to a read of their collection or scope. If R is still active, it may assume that R
+// will write and commit. It may also summarize the commits that are concurrent with a transaction, once they have more
+// than eight reads and writes, and assume any conflict with them. A transaction that is concurrent with no other
+// registered transaction never gets a serialization failure.
 //
 // The caller must prevent write-write conflicts (first-committer-wins) and must
 // read only through the snapshot from BeginSerializable. Unregistered

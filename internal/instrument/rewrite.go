@@ -38,8 +38,8 @@ const hookName = "_xidlab"
 //   - I2: a hook returns its operand with the same type, so the surrounding code needs no change.
 //   - I3: calls and receives keep their order, and run once. If a hook on the left of an assignment would run before a
 //     call on the right, [rewriter.assignment] first moves that call into a variable.
-//   - I4: what the model checker cannot control never runs unnoticed. The package is refused, or the statement gets a
-//     refusal before it, or the verdict names the library as not rewritten.
+//   - I4: what the model checker cannot control never runs unnoticed, except during initialization. The package is
+//     refused, or the statement gets a refusal before it, or the verdict names the library as not rewritten.
 type rewriter struct {
 	*program
 	pkg      *packages.Package

@@ -35,7 +35,8 @@ var serials atomic.Uint64
 // These invariants hold:
 //
 //   - I1: one thread runs at a time, and it loses control only before an access. All code between two accesses is one
-//     step. That is sound only for code without data races, so each access to plain memory is checked for one.
+//     step. That is sound only for code without data races, so each access to a [Cell], or to plain memory in rewritten
+//     code, is checked for one.
 //   - I2: the same decisions give the same events. [Explore] runs some executions twice, and the tree compares the
 //     enabled threads whenever it repeats a path. A difference is the failure [Uncontrolled].
 //   - I3: thread.clk orders dependent accesses, and tells the search which orders it must still try. thread.sync orders

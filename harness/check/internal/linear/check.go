@@ -52,16 +52,18 @@ type alternative struct{ q, txn int32 }
 //	2       60    70      Snapshot(0) = s2, which hides 1
 //
 // The commit overlaps both snapshots, so each of them is right by itself. But s1 gives the edge Commit → s1, and s2
-// gives s2 → Commit. s1 returned before s2 was called, which gives s1 → s2. These three edges form a cycle, so the
-// [Violation] shows the two snapshots. If s1 hid xid 1 and s2 included it, the order would be Begin, s1, Commit, s2.
+// gives s2 → Commit. s1 returned before s2 was called, which gives s1 → s2. These three constraints form a cycle, so
+// the [Violation] shows the two snapshots. If s1 hid xid 1 and s2 included it, the order would be Begin, s1, Commit,
+// s2.
 //
 // [checker.run] makes a node for each operation, finds the begin and the finish of each transaction, and adds the edges
 // of the results in facts.go. A [schedule] then places the nodes. These invariants hold:
 //
 //   - I1: every edge holds in every linearization, so a cycle is never a false alarm. If a result allows several
 //     orders, the checker adds only what they all share.
-//   - I2: the edges of a result imply that result, for the operations that the package comment calls exact. So any
-//     order of an acyclic graph is a linearization.
+//   - I2: the edges of a result imply that result, for the operations that the package comment calls exact. Three
+//     results are disjunctions instead, which the schedule resolves as it places the nodes. So an order of all nodes is
+//     a linearization.
 //   - I3: real time has no edges. A node waits until all operations that returned before its call are placed. A call
 //     that never returned holds no node back.
 //   - I4: the edges grow with the operations and the recorded sets, and not with pairs of operations. A snapshot orders

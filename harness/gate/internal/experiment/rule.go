@@ -13,8 +13,8 @@ import (
 // fixed number of samples may look only once. The rule uses e-values instead, which it may test after every block; see
 // [Evidence].
 //
-// For example, a run has 10 benchmarks and the default values, so a FAIL needs an e-value of 10/0.01 = 1000. (The tests
-// of long samples and of metrics raise that; see [Rule.perTest].)
+// For example, a run has 10 benchmarks, the default values and no long samples, so a FAIL needs an e-value of 10/0.01 =
+// 1000. (The tests of long samples and of metrics raise that; see [Rule.perTest].)
 //
 //   - If a benchmark is 30 % slower, B is slower in every block. After n such blocks, the e-value is (2^(n+1) -
 //     1)/(n+1). That is 630 after 12 blocks, and 1170 after 13. The median is above the threshold, so the verdict is
