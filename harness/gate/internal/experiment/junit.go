@@ -88,7 +88,8 @@ func (o outcome) junitName() string {
 func (o outcome) figures() string {
 	switch t, nanos, blocks, _ := o.deciding(); {
 	case t.N > 0:
-		return fmt.Sprintf("%s ns/op, %s before (%s), %d blocks of 4 samples", number(nanos[B]), number(nanos[A]), signed(t.Slowdown), blocks)
+		now := nanos[A] * (1 + t.Slowdown) // as in the table; under load, the median of B can be far from that
+		return fmt.Sprintf("%s ns/op, %s before (%s), %d blocks of 4 samples", number(now), number(nanos[A]), signed(t.Slowdown), blocks)
 	case o.Nanos[B] > 0:
 		return number(o.Nanos[B]) + " ns/op, one sample"
 	}

@@ -207,3 +207,11 @@ func TestReportsEscapeControlsAndCommands(t *testing.T) {
 		t.Errorf("a command got through:\n%s\n%s", table, annotations)
 	}
 }
+
+func TestJUnitTimesAgreeWithTheChange(t *testing.T) {
+	var o outcome
+	o.First, o.Nanos = Tally{N: 7, Slowdown: 0.5}, [2]float64{A: 1000, B: 9000}
+	if got, want := o.figures(), "1500 ns/op, 1000 before (+50.0 %)"; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
