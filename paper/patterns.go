@@ -37,7 +37,7 @@ func (c *cells) patternTimes(f *file, variant string) (times []patternTime) {
 			ratios[i] = base.Slices[i].Rate() / row.Slices[i].Rate()
 		}
 		s := stats.Summarize(ratios)
-		doubtful := s.Short() || doubtOf(f.run.Figures(row))+doubtOf(f.run.Figures(base)) != ""
+		doubtful := s.Short() || f.run.Unreliable(row) || f.run.Unreliable(base)
 		times = append(times, patternTime{row.FullName(), row.Threads, s.Median, doubtful})
 	}
 	return times

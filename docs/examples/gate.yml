@@ -1,7 +1,7 @@
 # This workflow runs the regression gate on pull requests and on the default branch. Copy it to .github/workflows/,
-# and replace OWNER/xidlab@REF with a GitHub repository that holds xidlab, and one of its tags or commits.
+# and push your clone of xidlab to GitHub. Replace OWNER/xidlab@REF with that repository, and one of its tags or commits.
 #
-# The job fails if a benchmark is slower or cannot be compared.
+# The job fails if a benchmark is slower, broken or removed. New ones are allowed, and an INCONCLUSIVE run only warns.
 # The results are on the summary page of the run, and in one comment on the pull request.
 name: gate
 on:
