@@ -217,7 +217,7 @@ func actionStep(t *testing.T, inputs map[string]string) (command string, env []s
 	for _, m := range find(`(\w+): \$\{\{ inputs\.(\S+) }}`) {
 		value, given := inputs[m[2]]
 		if !given {
-			value = find(`\n  ` + m[2] + `:\n.*\n    default: '(.*)'`)[0][1]
+			value = find(`\n  ` + m[2] + `:\n(?:    .*\n)+?    default: '(.*)'`)[0][1]
 		}
 		env = append(env, m[1]+"="+value)
 	}

@@ -27,7 +27,7 @@ func TestReadmeQuotesTheTutorial(t *testing.T) {
 	atRoot(t)
 	quoted := block(t, testfile.Read(t, "README.md"), "text", 1)
 	first, last, _ := strings.Cut(quoted, "…\n")
-	output := block(t, testfile.Read(t, "docs/tutorial.md"), "output", 2)
+	output := block(t, testfile.Read(t, "docs/tutorial.md"), "output", 1)
 	if !strings.HasPrefix(first, "FAIL") || !strings.Contains(last, ".go:") ||
 		!strings.HasPrefix(output, first) || !strings.HasSuffix(output, last) {
 		t.Errorf("the README shows\n%s\nbut the tutorial has\n%s", quoted, output)
