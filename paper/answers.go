@@ -36,13 +36,15 @@ func answersTable(out *cells, _ *file, _ *call, _ style) grid {
 		"In the store, `epoch` has "+ranged("bench rivals Rivals/epoch/hekaton")+" the throughput of `hekaton`, and",
 		ranged("bench rivals Rivals/epoch/osic")+" that of `osic`. Both lack savepoints, recovery and serializable transactions.")
 	ask("[Where does `epoch` lose?](paper/paper.md#84-where-does-it-lose)",
-		"It has "+ranged(trace)+" the throughput of `hekaton` on a PostgreSQL trace.", out.worstLoss(), out.worstPattern())
+		"It has "+ranged(trace)+" the throughput of `hekaton` on a PostgreSQL trace with equal calls.",
+		out.worstLoss(), out.worstPattern())
 	ask("What does it cost to [take no lock](paper/paper.md#long-runs)?",
 		"In one run of "+out.at("endured goroutines epoch")+" busy goroutines, the slowest transaction of `epoch` took",
-		endured("max")+" with `rwmutex`. Its heap peaked at "+endured("heap")+". Both grow with more goroutines.")
+		endured("max")+" with `rwmutex`. The heap of `epoch` peaked at "+endured("heap")+".",
+		"Both grow with more goroutines.")
 	ask("What does [a real engine](paper/paper.md#82-does-that-hold-in-a-real-engine) gain?",
-		"Badger in memory has "+ranged("bench badger Transfer/mean")+" its own throughput with `pipeline`.",
-		"Single workloads range from "+ratio("bench badger Transfer/least"),
+		"Badger in memory has "+ranged("bench badger Transfer/mean")+" its own throughput with `pipeline`,",
+		"at the same isolation. Single workloads range from "+ratio("bench badger Transfer/least"),
 		"to "+ratio("bench badger Transfer/most")+", and "+out.withoutGain()+" show no gain.")
 	ask("Is [the padding](docs/report.md#is-the-padding-worth-it) worth it?",
 		"Two threads make "+ratio(padding)+" as many autocommit writes with it, but the store hardly gains.")
@@ -68,7 +70,8 @@ func (c *cells) worstLoss() string {
 	if f.Unreliable || file.run.Busy {
 		mark, c.doubt = "†", true
 	}
-	return fmt.Sprintf("Its worst case in the microbenchmarks is %.2f×%s (%.2f to %.2f) the throughput of %s, on %s with %s.",
+	return fmt.Sprintf("Its worst case in the microbenchmarks with equal work is %.2f×%s (%.2f to %.2f) "+
+		"the throughput of %s, on %s with %s.",
 		f.Median, mark, f.Lo, f.Hi, format.Code(f.Over), format.Code(f.Cases[0].FullName()),
 		format.Plural(f.Cases[0].Threads, "thread"))
 }

@@ -43,8 +43,8 @@ func (c *cells) patternTimes(f *file, variant string) (times []patternTime) {
 	return times
 }
 
-// patternsTable has a row for each usage pattern, and their geometric mean. With the option above, it lists only the
-// patterns in which a ratio exceeds that number.
+// patternsTable has a row for each usage pattern, and their geometric mean, which is doubtful if half of them are. With
+// the option above, it lists only the patterns in which a ratio exceeds that number.
 func patternsTable(out *cells, f *file, c *call, _ style) grid {
 	above, err := strconv.ParseFloat(cmp.Or(c.opt("above"), "0"), 64)
 	out.err = cmp.Or(out.err, err)
@@ -55,18 +55,21 @@ func patternsTable(out *cells, f *file, c *call, _ style) grid {
 	for _, variant := range slices.DeleteFunc(variantsOf(f.run), func(v string) bool { return v == measured.Baseline }) {
 		times := out.patternTimes(f, variant)
 		for _, threads := range threadsOf(f.run) {
-			logs, n := 0.0, 0.0
+			logs, n, doubtful := 0.0, 0, 0
 			for _, w := range workloads {
 				cell := "–"
 				if i := slices.IndexFunc(times, func(t patternTime) bool { return t.workload == w && t.threads == threads }); i >= 0 {
 					ratio := times[i].ratio
 					cell, highest[w] = out.patternRatio(times[i], ""), max(highest[w], ratio)
 					logs, n = logs+math.Log(ratio), n+1
+					if times[i].doubtful {
+						doubtful++
+					}
 				}
 				rows[w] = append(rows[w], cell)
 			}
 			g.head = append(g.head, fmt.Sprint(format.Code(variant), ", ", threads))
-			mean = append(mean, style{digits: 2}.number(math.Exp(logs/n)))
+			mean = append(mean, out.patternRatio(patternTime{ratio: math.Exp(logs / float64(n)), doubtful: 2*doubtful >= n}, ""))
 		}
 	}
 	for _, w := range workloads {

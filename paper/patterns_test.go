@@ -32,7 +32,7 @@ func TestPatterns(t *testing.T) {
 		pin    = "| `pin` | 1.0 | 3.0 | 0.50 | 0.50 |\n"
 		prune  = "| `prune` | 1.0 | 1.0† | 8.0 | 2.0† |\n"
 		vacuum = "| `vacuum` | 1.0† | – | 0.25† | – |\n"
-		mean   = "| geometric mean of all 3 | 1.0 | 1.7 | 1.0 | 1.0 |\n\n† Unreliable"
+		mean   = "| geometric mean of all 3 | 1.0 | 1.7† | 1.0 | 1.0† |\n\n† Unreliable"
 	)
 	for option, want := range map[string]string{"": pin + prune + vacuum, " above=2.5": pin + prune, " above=4": prune} {
 		if v, err := e.eval(`table patterns "P."` + option); err != nil || !strings.Contains(v.text, head+want+mean) {
