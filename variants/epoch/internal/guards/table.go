@@ -1,6 +1,7 @@
 package guards
 
 import (
+	"math"
 	"slices"
 
 	"xidlab/internal/sync/atomic"
@@ -12,8 +13,9 @@ import (
 // shrinks when it is mostly free. Each change installs a new slice.
 //
 // Each goroutine maps to a Place, which remembers the last slot claimed through it. The next search starts there (next
-// fit: Knuth, The Art of Computer Programming, vol. 1, 2.5), so a goroutine tends to keep its own cache line. The table
-// doubles when one pass finds three quarters of the slots held, so a claim takes at most four probes, amortized.
+// fit: Knuth, The Art of Computer Programming, vol. 1, 2.5), so a goroutine tends to keep its own cache line. A pass that
+// misses at three quarters of the slots counts the held ones. The table doubles if those are three quarters too. So it
+// grows to at most 8/3 slots per guard, and a claim costs each Place a constant number of probes, amortized.
 //
 // A slot leaves the table only after a CAS from free or parked to closed. So a vacuum finds every slot that
 // is held, whichever version of the table it loads (I7).
@@ -104,11 +106,37 @@ func (t *Table) Search(place *Place) *Slot {
 				return s
 			}
 		}
-		if t.slots.Load() == slots { // otherwise another thread has resized the table
-			t.slots.CompareAndSwap(slots, t.withSlots(*slots, n))
+		if misses = 0; t.slots.Load() != slots || t.makeRoom(slots) {
+			i = n - 1 // any new slots follow
 		}
-		i, misses = n-1, 0
 	}
+}
+
+// makeRoom resizes the table if it is crowded or has closed slots, and reports whether it was. The misses of a pass do
+// not tell that: if a busy Place claims slots just ahead of another, a few guards at a time make all its probes miss.
+func (t *Table) makeRoom(slots *[]*Slot) bool {
+	n := len(*slots)
+	switch held, anyClosed := count(*slots); {
+	case anyClosed:
+		t.shrink(math.MaxInt) // the shrink that closed them may have stalled
+	case held >= n-n/4:
+		t.slots.CompareAndSwap(slots, t.withSlots(*slots, n))
+	default:
+		return false
+	}
+	return true
+}
+
+// count returns the number of held slots, and whether any slot is closed. A search can take all the others.
+func count(slots []*Slot) (held int, anyClosed bool) {
+	for _, s := range slots {
+		if w := s.word.Load(); w == closed {
+			anyClosed = true
+		} else if w&stateMask != 0 && !s.abandoned(w) {
+			held++
+		}
+	}
+	return held, anyClosed
 }
 
 // shrink closes and removes free and parked slots, but keeps at least the given number of slots. If another thread resizes the
@@ -150,12 +178,7 @@ func (t *Table) Age(reads int64) {
 	if !t.grown(slots) || t.credit.Add(-reads) > 0 {
 		return
 	}
-	held := 0
-	for _, s := range slots {
-		if w := s.word.Load(); w&stateMask != 0 && !s.abandoned(w) {
-			held++
-		}
-	}
+	held, _ := count(slots)
 	t.review(slots, held)
 }
 
