@@ -10,10 +10,8 @@ import (
 	"strings"
 
 	"xidlab/harness/report/plot"
-	ranking "xidlab/harness/verdict"
 	"xidlab/internal/evidence"
 	"xidlab/internal/format"
-	"xidlab/internal/measured"
 )
 
 // An exhibit is a figure or a table of a text, which others refer to by number.
@@ -63,7 +61,7 @@ func (e *engine) caption(kind, name, words string) string {
 // exhibitVerbs are those that make figures and tables, and refer to them.
 func exhibitVerbs() map[string]verb {
 	return map[string]verb{
-		"figure": {`figure CHART "CAPTION" [in=main] [variants=A,B]`, (*engine).figure},
+		"figure": {`figure CHART "CAPTION" [in=main]`, (*engine).figure},
 		"table":  {`table NAME "CAPTION"`, (*engine).table},
 		"interleaving": {`interleaving MUTANT "CAPTION"`, func(e *engine, c *call, _ style) (value, error) {
 			if err := c.want("a mutant", "a caption"); err != nil {
@@ -121,15 +119,8 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 		return value{}, err
 	}
 	var charts []*plot.Chart
-	variants := c.opt("variants")
 	if f.run != nil {
-		run, err := withOnly(f.run, variants)
-		if err != nil {
-			return value{}, err
-		}
-		charts = plot.Charts(run)
-	} else if variants != "" {
-		return value{}, fmt.Errorf("%s is not a benchmark run, so leave out variants", f.path)
+		charts = plot.Charts(f.run)
 	} else {
 		charts = plot.Predicted(f.evidence, nil)
 	}
@@ -142,9 +133,6 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 		file := name
 		if in != "main" && in != "predict" && !slices.Contains(strings.Split(name, "-"), in) {
 			file += "-" + in
-		}
-		if variants != "" {
-			file += "-" + strings.NewReplacer(",", "-", "/", "-").Replace(variants)
 		}
 		key := in + " " + file
 		if e.charts[key] == nil {
@@ -160,20 +148,6 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 		return value{text: e.picture(e.charts[key].path, chart.Alt(), name, c.args[1]), block: true, from: []string{f.path}}, nil
 	}
 	return value{}, unknown("chart of "+f.path, name, there)
-}
-
-// withOnly returns r for a plot that shows only the variants of a list with commas. An empty list selects all.
-func withOnly(r *measured.Run, list string) (*measured.Run, error) {
-	if list == "" {
-		return r, nil
-	}
-	wanted := strings.Split(list, ",")
-	for _, v := range wanted {
-		if !slices.Contains(r.Variants(), v) {
-			return nil, unknown("variant", v, r.Variants())
-		}
-	}
-	return ranking.Showing(r, wanted), nil
 }
 
 // picture is an image and its caption.

@@ -112,7 +112,6 @@ func TestUnknownKeys(t *testing.T) {
 		{"table nothing \"x\"", "no table"},
 		{"figure nothing \"x\"", "no chart of"},
 		{"diagram docs/none.svg \"x\"", "none.svg"},
-		{`figure throughput-txn "x" variants=epoch,none`, "no variant"},
 		{"number none", "no figure or table"},
 		{`figure x "y`, "a quote is not closed"},
 	} {
@@ -168,16 +167,10 @@ func TestIntervalsHoldTogether(t *testing.T) {
 	}
 }
 
-func TestFigureOfSomeVariants(t *testing.T) {
-	e := sampleEngine(t)
-	for _, c := range []struct {
-		option, file string
-		lock         bool
-	}{{"", "/throughput-txn.svg", true}, {" variants=epoch", "/throughput-txn-epoch.svg", false}} {
-		v, err := e.eval(`figure throughput-txn "Caption."` + c.option)
-		if err != nil || !strings.Contains(v.text, c.file) || strings.Contains(v.text, "rwmutex") != c.lock {
-			t.Errorf("%q: %s, %v", c.option, v.text, err)
-		}
+func TestFigure(t *testing.T) {
+	v, err := sampleEngine(t).eval(`figure throughput-txn "Caption."`)
+	if err != nil || !strings.Contains(v.text, "/throughput-txn.svg") || !strings.Contains(v.text, "rwmutex") {
+		t.Errorf("%s, %v", v.text, err)
 	}
 }
 
