@@ -1,6 +1,10 @@
 package guards
 
-import "testing"
+import (
+	"testing"
+
+	"xidlab/core"
+)
 
 // A busy place claims its slots just ahead of the other places, so nearly all their probes miss. Yet few slots are held.
 //
@@ -25,6 +29,35 @@ func TestTableGrowsOnlyIfCrowded(t *testing.T) {
 			if g.Len() > most {
 				t.Errorf("%d slots for %d claims at one place and %d at others, want %d at most", g.Len(), busy, others, most)
 			}
+		}
+	}
+}
+
+// The same holds if the slots of finished transactions are left as they are.
+func TestOwnersGrowOnlyIfCrowded(t *testing.T) {
+	var finished, x core.Xid
+	o := newTable().OpenOwners(func(x core.Xid, _ uint64) bool { return x <= finished })
+	for range 100 {
+		for i := range 9 {
+			x++
+			o.Search(&o.table.places[i/8]).Own(Claimed, uint64(x), x)
+		}
+		finished = x
+	}
+	if o.Len() != 16 {
+		t.Errorf("%d slots for 9 owners, want the initial 16", o.Len())
+	}
+}
+
+// A table that stayed nearly full would make every search long. The search goes on in the new slots.
+func TestCrowdedTableDoubles(t *testing.T) {
+	for held, want := range map[int]struct{ slots, claimed int }{11: {16, 11}, 12: {32, 16}} {
+		g := newTable()
+		for _, s := range g.all()[:held] {
+			s.TryClaim()
+		}
+		if s := g.Search(&g.places[15]); g.Len() != want.slots || s != g.all()[want.claimed] {
+			t.Errorf("with %d of 16 slots held, the search leaves %d slots, want %+v", held, g.Len(), want)
 		}
 	}
 }
