@@ -26,19 +26,21 @@ func (d *decider) split() {
 		return
 	}
 	rows := d.Run.StoreRun().Rows
-	// mean returns the geometric mean of a figure over the cases, for each round. It is nil if the variant lacks a case.
+	// mean returns the mean of a figure for each round, weighted like the rates. It is nil if the variant lacks a case.
 	mean := func(variant string, figure func(s measured.Slice, cpus int) float64) rank.Series {
-		parts := make([]rank.Series, len(d.Scope.Cases))
+		cases := make([]rank.Case, len(d.Scope.Cases))
 		for i, c := range d.Scope.Cases {
+			var part rank.Series
 			if at := slices.IndexFunc(rows, func(row measured.Row) bool {
 				return row.Variant == variant && row.Threads == c.Threads && row.FullName() == c.FullName()
 			}); at >= 0 {
 				for _, s := range rows[at].Slices {
-					parts[i] = append(parts[i], figure(s, BusyCPUs(d.Run, c.Threads)))
+					part = append(part, figure(s, BusyCPUs(d.Run, c.Threads)))
 				}
 			}
+			cases[i] = rank.Case{Row: c, Entries: map[string]rank.Entry{variant: {Rates: part}}}
 		}
-		return rank.Mean(parts)
+		return rank.Overall(cases, variant).Rates
 	}
 	rate := func(s measured.Slice, _ int) float64 { return s.Rate() }
 	running := func(variant string) float64 {

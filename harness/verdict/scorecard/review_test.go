@@ -66,6 +66,18 @@ epoch against rwmutex: p99.9 is 2 ms against 6 ms, the slowest transaction 810 m
 	says(t, titles(), "One CPU cannot show whether the pool's padding pays: 1.00× the autocommit writes on 1 thread")
 }
 
+// Each workload counts once on both sides of the ratio, even if it has fewer cases than another.
+func TestHeadroomWithUnequalWorkloads(t *testing.T) {
+	r := scorecardtest.Review(2)
+	want, last := verdict.Decide(r).Headroom.Median, r.Store[len(r.Store)-1]
+	r.Store = slices.DeleteFunc(r.Store, func(row measured.Row) bool { return row.Workload == last.Workload && row.Threads == last.Threads })
+	eachSample(slices.DeleteFunc(slices.Clone(r.Store), func(row measured.Row) bool { return row.Workload != last.Workload }),
+		func(s *measured.Slice) { s.Seconds *= 10 })
+	if got := verdict.Decide(r).Headroom.Median; math.Abs(got/want-1) > 1e-9 {
+		t.Errorf("the headroom is %v, want %v", got, want)
+	}
+}
+
 func TestSplit(t *testing.T) {
 	r := scorecardtest.Review(2)
 	check := func(about string, want map[string]verdict.Split) {
