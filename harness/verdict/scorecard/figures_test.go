@@ -113,6 +113,12 @@ func TestTiesAndLossesHaveEvidence(t *testing.T) {
 	}
 }
 
+func TestATieWithoutTheBaselineNamesItsVariants(t *testing.T) {
+	r := namedRun("a 2 rwmutex=2 sharded=1 epoch=1")
+	r.Facts.Named, r.Endurance = false, []measured.Endurance{{Variant: "rwmutex", Grows: true}}
+	says(t, answer(r), "No winner among sharded and epoch: sharded has 0.50×")
+}
+
 func TestANoisyTieIsNoTie(t *testing.T) {
 	r := namedRun("a 2 epoch=1 epoch-tsc=0.2,1,5")
 	r.Facts.Duration = 6

@@ -50,7 +50,9 @@ func opening(v *verdict.Verdict, condition string, first func(string) string) st
 	case outcome == verdict.FewSamples:
 		return v.Leader.Variant + " leads" + condition
 	case outcome == verdict.AllTie:
-		return first("No winner") + when(opensWithDoubt(v), ", as this run cannot tell which is fastest")
+		// The gain that follows is over the baseline, which may be ruled out and then has no part in the tie.
+		among := when(!slices.Contains(v.Choice.Tied, v.Baseline), " among "+settingsOf(v.Choice.Tied, "and"))
+		return first("No winner") + among + when(opensWithDoubt(v), ", as this run cannot tell which is fastest")
 	case outcome == verdict.OneLeft && !v.Timestamps:
 		return first("Only ") + v.Leader.Variant + " is left to choose"
 	}
