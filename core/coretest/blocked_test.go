@@ -43,7 +43,7 @@ func (m pollsInClose) Close() {
 func awaitCommits(t *testing.T, commits int, open func(context.Context) core.Manager) (text string, took time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
 		r, began := new(Report), time.Now()
-		r.await(t.Context(), "commits", time.Minute, func() outcome {
+		r.await(t.Context(), "commits", time.Minute, nil, func() outcome {
 			return record("commits", check{run: func(t *trial) {
 				for range commits {
 					t.commit(t.begin())
@@ -122,4 +122,21 @@ func TestPanicShowsOnlyTheManagersFrames(t *testing.T) {
 	if !regexp.MustCompile(`^panic: no luck(\n  (in|called by) .* \(blocked_test.go:\d+\))+$`).MatchString(text) {
 		t.Error(text)
 	}
+}
+
+func TestTheTimeoutCountsFromTheLastRound(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, began, resume := new(Report), time.Now(), make(chan struct{})
+		defer close(resume)
+		var advanced atomic.Bool
+		r.await(t.Context(), "late", time.Minute, func() bool { return advanced.Swap(false) }, func() outcome {
+			time.Sleep(9500 * time.Millisecond)
+			advanced.Store(true)
+			pollsInClose{stop: resume}.Close() // a loop, and no deadlock
+			return outcome{}
+		})
+		if took := time.Since(began); !r.Blocked || took != 70*time.Second {
+			t.Errorf("blocked is %v after %v, want true after 70 s", r.Blocked, took)
+		}
+	})
 }

@@ -169,7 +169,7 @@ func TestHorizonThatNeverMovesIsNoWarning(t *testing.T) {
 
 func TestWarningIsNeitherPassNorFailure(t *testing.T) {
 	var r Report
-	r.await(t.Context(), "Lag/x", time.Hour, func() outcome {
+	r.await(t.Context(), "Lag/x", time.Hour, nil, func() outcome {
 		return record("", check{run: func(t *trial) { t.warn("stalls") }}, func() core.Manager { return rwmutex.New() })
 	})
 	if want := (Report{Warnings: []Failure{{Check: "Lag/x", Text: "stalls"}}}); !reflect.DeepEqual(r, want) {

@@ -21,6 +21,7 @@ func (t *trial) matches(n int, generate func(seed uint64) []op) {
 		found := runProgram(t.newManager, prog)
 		if found == nil {
 			t.ops += len(prog)
+			t.endRound()
 			continue
 		}
 		t.ops += found.step

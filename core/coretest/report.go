@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"xidlab/core"
@@ -44,8 +45,9 @@ func Lacks(m core.Manager) (names []string) {
 }
 
 // Run runs the suite outside a test, with the reduced random work of -short. It stops when
-// ctx ends, or when one check takes longer than timeout. It also stops after about six seconds in
-// which a call and all goroutines of the manager are blocked. To see that, it uses the runtime's block profile.
+// ctx ends, or when one check takes longer than timeout. A check of many rounds has that time for each round, so that
+// a slow machine causes no failure. Run also stops after about six seconds in which a call and all goroutines
+// of the manager are blocked. To see that, it uses the runtime's block profile.
 func Run(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {
 	return runFor(ctx, newManager, timeout, false)
 }
@@ -68,8 +70,14 @@ func runFor(ctx context.Context, newManager func() core.Manager, timeout time.Du
 			case r.Blocked || ctx.Err() != nil:
 				r.NotRun++
 			default:
-				check := func() outcome { return record(name, c, newManager) }
-				lags = append(lags, r.await(ctx, name, timeout, check)...)
+				var advanced atomic.Bool
+				watched := c
+				watched.run = func(t *trial) {
+					t.endRound = func() { advanced.Store(true) }
+					c.run(t)
+				}
+				check := func() outcome { return record(name, watched, newManager) }
+				lags = append(lags, r.await(ctx, name, timeout, func() bool { return advanced.Swap(false) }, check)...)
 			}
 		}
 	}
@@ -82,14 +90,14 @@ func runFor(ctx context.Context, newManager func() core.Manager, timeout time.Du
 }
 
 // await enters the outcome of a check. It returns the failure instead if that is only a lag.
-func (r *Report) await(ctx context.Context, name string, timeout time.Duration, check func() outcome) []Failure {
+func (r *Report) await(ctx context.Context, name string, timeout time.Duration, advances func() bool, check func() outcome) []Failure {
 	var found outcome
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		found = check()
 	}()
-	blocked := stack.Await(ctx, done, timeout, nil)
+	blocked := stack.Await(ctx, done, timeout, advances)
 	switch {
 	case blocked != "":
 		r.Blocked = true

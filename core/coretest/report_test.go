@@ -8,6 +8,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
+	"xidlab/internal/test/enginetest"
 )
 
 // stalled has no capabilities, and a Begin that waits.
@@ -34,6 +35,15 @@ func TestRunEndsBesideABlockedManager(t *testing.T) {
 		defer cancel()
 		if cut := Run(ctx, open, time.Minute); len(cut.Failures) > 0 || cut.NotRun != r.NotRun+1 {
 			t.Errorf("after an interruption: %+v", cut)
+		}
+	})
+}
+
+// A busy machine or the race detector can make a check of many calls take minutes.
+func TestASlowManagerIsNotBlocked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		if r := RunBeforeRecording(t.Context(), enginetest.Xids{Flush: 100 * time.Millisecond}.New, time.Minute); len(r.Failures) > 0 || r.Passed == 0 {
+			t.Errorf("%+v", r)
 		}
 	})
 }

@@ -31,6 +31,7 @@ func (t *trial) threads(n, times int, body func(r *runner, i int)) {
 				body(r, i)
 			}
 		})
+		t.endRound()
 	}
 }
 

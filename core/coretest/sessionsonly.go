@@ -115,6 +115,7 @@ func (m *markTrial) play(seed uint64, steps int) {
 func (m *markTrial) want(c *markClient, call string, err error, valid bool, refusal error) {
 	m.Helper()
 	m.say("c%d.%s", c.id, call)
+	m.endRound()
 	if valid {
 		refusal = nil
 	}
@@ -209,6 +210,7 @@ func (m *markTrial) ask(c *markClient, xs []core.Xid) {
 func (m *markTrial) askAll() {
 	for _, c := range m.clients {
 		m.ask(c, m.begun)
+		m.endRound()
 	}
 }
 

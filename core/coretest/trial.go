@@ -34,6 +34,9 @@ type trial struct {
 
 	sessions int // opened so far
 
+	// endRound starts the timeout of [Run] again. Only a loop that ends with any manager may call it.
+	endRound func()
+
 	deadline  time.Time   // see onSessions
 	shortened atomic.Bool // the deadline has stopped a thread
 
@@ -47,7 +50,8 @@ type trial struct {
 
 func newTrial(r reporter, open func() core.Manager, short bool) *trial {
 	m := open()
-	return &trial{reporter: r, newManager: open, maxOpen: core.MaxOpen(m), short: short, m: m, have: capabilitiesOf(m), has: map[core.Xid]bool{}}
+	return &trial{reporter: r, newManager: open, maxOpen: core.MaxOpen(m), short: short, m: m, have: capabilitiesOf(m), has: map[core.Xid]bool{},
+		endRound: func() {}}
 }
 
 // times returns n, or a tenth of it in a short run.

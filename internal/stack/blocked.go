@@ -21,8 +21,8 @@ const (
 //
 // Otherwise it describes the manager's calls that have not returned, and the manager's goroutines. That
 // happens after about six seconds if all of them are blocked, and else after timeout. The calls
-// must be made by descendants of the calling goroutine. If advances is not nil, the timeout starts again
-// whenever it reports true.
+// must be made by descendants of the calling goroutine. If advances is not nil, Await asks it every second
+// and at the timeout, which starts again whenever it reports true.
 func Await(ctx context.Context, done <-chan struct{}, timeout time.Duration, advances func() bool) string {
 	late, look := time.NewTimer(timeout), time.NewTicker(lookEvery)
 	defer late.Stop()
@@ -36,6 +36,9 @@ func Await(ctx context.Context, done <-chan struct{}, timeout time.Duration, adv
 		case <-ctx.Done():
 			return ""
 		case <-look.C:
+			if advances != nil && advances() {
+				late.Reset(timeout)
+			}
 			if v := newView(); w.blocked(v) {
 				return "deadlock: a call is blocked, and no goroutine of the manager can run" + v.abandon()
 			}
