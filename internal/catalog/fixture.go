@@ -31,7 +31,7 @@ type Fixture struct {
 	Guards  []core.Guard // of the state and of readers, oldest first
 	Targets [2]core.Xid  // the first and last transaction that the operation works on
 
-	Arguments  []core.Xid // begun for the operation
+	Arguments  []core.Xid // given to the operation, whether begun for it or taken from Xids
 	Registered []core.Xid // serializable
 
 	Open    core.Xid     // of the overlapping writer
@@ -113,7 +113,9 @@ func (f *Fixture) some() core.Xid {
 	case f.Call%3 == 0 && f.Aborted != core.None:
 		return f.Aborted
 	case f.Call%3 == 1 && len(f.Xids) > 0:
-		return f.Xids[len(f.Xids)*f.Call/Calls]
+		x := f.Xids[len(f.Xids)*f.Call/Calls]
+		f.Arguments = append(f.Arguments, x)
+		return x
 	}
 	return f.active()
 }

@@ -155,11 +155,10 @@ func (t *otherThread) endState(n need) {
 	var x core.Xid
 	t.do("Begin", func() { x = f.Begin() })
 	t.do("Rollback", func() { f.Must(f.Rollback(x)) })
-	xids := f.Xids
-	if n&arguments == 0 {
-		xids = slices.Concat(xids, f.Arguments)
-	}
-	for _, x := range xids {
+	for _, x := range slices.Concat(f.Xids, f.Arguments) {
+		if n&arguments != 0 && slices.Contains(f.Arguments, x) {
+			continue
+		}
 		var status core.Status
 		t.do("Status", func() { status = f.Status(x) })
 		if status == core.Active && !slices.Contains(f.Registered, x) {

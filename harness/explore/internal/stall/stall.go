@@ -34,6 +34,8 @@
 //   - The stall check stalls one thread, in a call that ran alone until then, and never resumes it.
 //     So it misses stalls in retry and helping paths, and costs that add up over several stalled
 //     threads. Its loads have no prunes.
+//   - It never finishes the owner of a stalled Snapshot. In epoch, such a call can hold its
+//     snapshot until it resumes, even if another thread has finished the owner.
 //   - Its memory walk misses the stalled thread's stack, closures, channels, unused map capacity
 //     and the part of an array before a slice. Where a call may hold a guard, smaller costs of the
 //     stall go unnoticed.
