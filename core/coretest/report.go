@@ -45,9 +45,9 @@ func Lacks(m core.Manager) (names []string) {
 }
 
 // Run runs the suite outside a test, with the reduced random work of -short. It stops when
-// ctx ends, or when one check takes longer than timeout. A check of many rounds has that time for each round, so that
-// a slow machine causes no failure. Run also stops after about six seconds in which a call and all goroutines
-// of the manager are blocked. To see that, it uses the runtime's block profile.
+// ctx ends, or when one check takes longer than timeout. A check of many rounds has that time for each round. Run also
+// stops after about six seconds in which a call and all goroutines of the manager are blocked. To see that, it uses
+// the runtime's block profile.
 func Run(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {
 	return runFor(ctx, newManager, timeout, false)
 }

@@ -50,7 +50,7 @@ type crew struct {
 
 	length time.Duration // of the window; written between windows, while the workers wait
 
-	takenAtTimeout int64 // the sum of the workers' taken at the last timeout
+	takenAtLook int64 // the sum of the workers' taken when await last looked
 
 	_     [128]byte
 	begun atomic.Int32 // how many have begun the window
@@ -272,8 +272,8 @@ func (h *hand) await() (blocked string) {
 		for _, other := range h.workers {
 			taken += other.taken.Load()
 		}
-		advanced := taken != h.takenAtTimeout
-		h.takenAtTimeout = taken
+		advanced := taken != h.takenAtLook
+		h.takenAtLook = taken
 		return advanced
 	})
 }
