@@ -29,6 +29,16 @@ var tooltip = regexp.MustCompile(`<circle class="pt"[^>]*><title>[^<]*</title></
 // WriteHTML omits the tooltips and the layouts for small screens, and then plots from the end of the page. The opening
 // plots keep both layouts, and every table stays.
 func WriteHTML(w io.Writer, r *Report) error {
+	html, err := renderWithin(r, mostHTML)
+	if err != nil {
+		return fmt.Errorf("report: %w", err)
+	}
+	_, err = w.Write(html)
+	return err
+}
+
+// renderWithin returns a page of at most the given size, unless what [WriteHTML] must keep is larger.
+func renderWithin(r *Report, most int) ([]byte, error) {
 	drawn := map[*figure]drawing{}
 	var optional []*figure // in reading order
 	html, err := render(r, func(f *figure) (d drawing, err error) {
@@ -38,26 +48,27 @@ func WriteHTML(w io.Writer, r *Report) error {
 		drawn[f], err = svg(f)
 		return drawn[f], err
 	})
-	if err == nil && len(html) > mostHTML {
-		size := func(s template.HTML) int { return len(tooltip.ReplaceAllString(string(s), "")) }
-		excess := size(template.HTML(html)) - mostHTML
-		for _, f := range optional {
-			d := drawn[f]
-			excess, drawn[f] = excess-size(d.Narrow), drawing{Own: d.Own, Wide: d.Wide}
-		}
-		for _, f := range slices.Backward(optional) {
-			if excess > 0 {
-				excess, drawn[f] = excess-size(drawn[f].Own), drawing{}
-			}
+	if err != nil || len(html) <= most {
+		return html, err
+	}
+	size := func(s template.HTML) int { return len(tooltip.ReplaceAllString(string(s), "")) }
+	excess := size(template.HTML(html)) - most
+	for _, f := range optional {
+		d := drawn[f]
+		excess, drawn[f] = excess-size(d.Narrow), drawing{Own: d.Own, Wide: d.Wide}
+	}
+	// The excess is an estimate until the page is rendered, because a note replaces each omitted plot.
+	for {
+		for ; excess > 0 && len(optional) > 0; optional = optional[:len(optional)-1] {
+			f := optional[len(optional)-1]
+			excess, drawn[f] = excess-size(drawn[f].Own), drawing{}
 		}
 		html, err = render(r, func(f *figure) (drawing, error) { return drawn[f], nil })
 		html = tooltip.ReplaceAll(html, nil)
+		if excess = len(html) - most; err != nil || excess <= 0 || len(optional) == 0 {
+			return html, err
+		}
 	}
-	if err != nil {
-		return fmt.Errorf("report: %w", err)
-	}
-	_, err = w.Write(html)
-	return err
 }
 
 func render(r *Report, draw func(*figure) (drawing, error)) ([]byte, error) {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -46,6 +47,30 @@ func TestSizeAndOrder(t *testing.T) {
 		}
 		if got := strings.Join(open, " "); got != want {
 			t.Errorf("%s: open sections: %s", name, got)
+		}
+	}
+}
+
+// A page that is one byte too large loses exactly one more plot, although the note in its place takes room too.
+func TestPageFitsEachSize(t *testing.T) {
+	r := of(t, sample.Full())
+	within := func(most int) (size, omitted int) {
+		page, err := renderWithin(r, most)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return len(page), strings.Count(string(page), "Omitted to keep the page small.")
+	}
+	least, optional := within(0)
+	whole, _ := within(math.MaxInt)
+	size, omitted := within(least + (whole-least)/5)
+	if omitted == 0 || omitted+3 > optional {
+		t.Fatalf("%d of %d plots are omitted at first", omitted, optional)
+	}
+	for range 3 {
+		most, before := size-1, omitted
+		if size, omitted = within(most); size > most || omitted != before+1 {
+			t.Errorf("within %d bytes: %d bytes without %d plots, want %d", most, size, omitted, before+1)
 		}
 	}
 }
