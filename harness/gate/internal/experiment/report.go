@@ -91,7 +91,7 @@ func (r *Result) table(columns string, rows []outcome, literal func(string) stri
 			forFail, forPass = eValue(tally.ForFail), eValue(tally.ForPass)
 		}
 		if o.Interval != nil && tally.N > 1 {
-			within = percentOrFactor(o.Interval[0]) + " to " + percentOrFactor(o.Interval[1])
+			within = rangeInOneUnit(o.Interval[0], o.Interval[1])
 			if tally.N < leastBlocks {
 				within += fmt.Sprintf(" (range of %d)", tally.N)
 			}
@@ -165,11 +165,19 @@ func grouped(ns float64) string {
 }
 
 // percentOrFactor writes a slowdown as "+12.3 %", or from ten times on as "×749".
-func percentOrFactor(slowdown float64) string {
+func percentOrFactor(slowdown float64) string { return unitOf(slowdown)(slowdown) }
+
+// rangeInOneUnit writes both ends in the unit of the upper one.
+func rangeInOneUnit(low, high float64) string {
+	write := unitOf(high)
+	return write(low) + " to " + write(high)
+}
+
+func unitOf(slowdown float64) func(float64) string {
 	if slowdown >= 9 {
-		return "×" + format.Fixed(1+slowdown, 1)
+		return func(s float64) string { return "×" + format.Fixed(1+s, 1) }
 	}
-	return signed(slowdown)
+	return signed
 }
 
 func eValue(e float64) string {

@@ -54,6 +54,11 @@ FAIL: against main (0123456789ab), 2 of 4 benchmarks pass, 1 fail, 1 are inconcl
 	if got := reportText(t, two.WriteTable); !strings.Contains(got, "example.com/q.Ugly") {
 		t.Errorf("two packages are not told apart in\n%s", got)
 	}
+	wide := sample()
+	wide.Benchmarks[1].Interval = &[2]float64{0.973, 22.7}
+	if got := reportText(t, wide.WriteTable); !strings.Contains(got, "×2.0 to ×23.7") {
+		t.Errorf("the ends of an interval have different units in\n%s", got)
+	}
 }
 
 func TestMarkdown(t *testing.T) {
