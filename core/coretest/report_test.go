@@ -9,6 +9,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/spec"
 	"xidlab/internal/test/enginetest"
+	"xidlab/variants/rwmutex"
 )
 
 // stalled has no capabilities, and a Begin that waits.
@@ -46,4 +47,24 @@ func TestASlowManagerIsNotBlocked(t *testing.T) {
 			t.Errorf("%+v", r)
 		}
 	})
+}
+
+func TestEachRoundRestartsTheTimeout(t *testing.T) {
+	for name, c := range map[string]struct {
+		run   func(*trial)
+		least int
+	}{
+		"three programs":        {func(t *trial) { t.matches(3, generate) }, 3},
+		"threads on 3 managers": {func(t *trial) { t.threads(2, 150, func(*runner, int) {}) }, 3},
+		"a judged history":      {func(t *trial) { t.judge() }, 1},
+	} {
+		rounds := 0
+		found := record(name, check{run: func(t *trial) {
+			t.endRound = func() { rounds++ }
+			c.run(t)
+		}}, func() core.Manager { return rwmutex.New() })
+		if rounds < c.least || len(found.failures) > 0 {
+			t.Errorf("%s: %d rounds, want %d; failures: %v", name, rounds, c.least, found.failures)
+		}
+	}
 }
