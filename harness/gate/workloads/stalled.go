@@ -14,7 +14,7 @@ import (
 
 const (
 	stalledUnit = "retained-B/txn"
-	stalls      = 3         // a single preemption may fall outside the manager's critical section
+	stalls      = 6         // half of the preemptions fall outside the manager's critical section
 	perStall    = 1 << 16   // transactions; they fit into one time slice of the Go scheduler
 	slack       = 192 << 10 // bytes by which the heap of a bounded manager may vary
 )
@@ -64,10 +64,9 @@ func growthInStall(b *testing.B, m vacuumed) int64 {
 	var running, stop atomic.Bool
 	var vacuum sync.WaitGroup
 	defer vacuum.Wait()
-	horizon, _ := m.OldestRequired()
 	vacuum.Go(func() {
 		for running.Store(true); !stop.Load(); {
-			m.PruneAborted(horizon)
+			abortAndPrune(m)
 		}
 	})
 	for !running.Load() {
@@ -78,6 +77,15 @@ func growthInStall(b *testing.B, m vacuumed) int64 {
 		transact(b, m)
 	}
 	return liveHeap() - before
+}
+
+// abortAndPrune returns the number of pruned aborts. A prune without any may return before its critical section.
+func abortAndPrune(m vacuumed) int {
+	x := m.Begin()
+	if err := m.Rollback(x); err != nil {
+		panic(err)
+	}
+	return m.PruneAborted(x + 1)
 }
 
 func liveHeap() int64 {
