@@ -28,8 +28,11 @@ func Printable(s string) string {
 var logCommands = strings.NewReplacer("##[", `##\[`, "##vso[", `##vso\[`)
 
 // Line returns s as one line that neither a terminal nor a CI runner interprets.
-func Line(s string) string {
-	s = logCommands.Replace(Printable(strings.Join(strings.Fields(s), " ")))
+func Line(s string) string { return Inert(strings.Join(strings.Fields(s), " ")) }
+
+// Inert is like [Line] for a text that is one line already. It keeps the white space.
+func Inert(s string) string {
+	s = logCommands.Replace(Printable(s))
 	if strings.HasPrefix(s, "::") {
 		return `\` + s
 	}

@@ -28,6 +28,7 @@ import (
 	"xidlab/cli/internal/command/reportcmd"
 	"xidlab/cli/internal/command/runcmd"
 	"xidlab/internal/exit"
+	"xidlab/internal/foreign"
 	"xidlab/variants"
 )
 
@@ -155,7 +156,7 @@ The help of each command says what its codes mean.`,
 		err = exit.Join(err, gatecmd.WithdrawReports(args, exit.OneLine(err)))
 	}
 	if !errors.Is(err, base.ErrReported) {
-		fmt.Fprintf(inv.Log, "%s: %v\n", at, exit.OneLine(err))
+		foreign.NewLog(inv.Log).PrintLast(at+": "+exit.OneLine(err), err)
 	}
 	inv.WriteVerdict()
 	return exit.Code(err)

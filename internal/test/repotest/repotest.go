@@ -11,7 +11,9 @@ import (
 	"testing"
 
 	"xidlab/internal/build"
+	"xidlab/internal/foreign"
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testtext"
 )
 
 // Files maps names to contents. $ROOT stands for the folder that they are written to. A content
@@ -72,6 +74,15 @@ func WantErrorLine(t *testing.T, err error, pattern string) {
 	t.Helper()
 	if err == nil || strings.Contains(err.Error(), "\n") || !regexp.MustCompile(pattern).MatchString(err.Error()) {
 		t.Errorf("got %v; want one line with %s", err, pattern)
+	}
+}
+
+// WantPrinted checks that a program's text which matches the pattern goes with the error, and is not in its message.
+func WantPrinted(t *testing.T, err error, pattern string) {
+	t.Helper()
+	printed := regexp.MustCompile(pattern)
+	if !foreign.Of(err).Matches(printed) || printed.MatchString(err.Error()) {
+		t.Errorf("got %v; want %s only in the log, which has %q", err, pattern, testtext.Revealed(foreign.Of(err)))
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"xidlab/internal/foreign"
 )
 
 // Contains fails t for each part that text lacks.
@@ -25,4 +27,11 @@ func Matches(t testing.TB, text string, patterns ...string) {
 			t.Errorf("no %s in:\n%s", pattern, text)
 		}
 	}
+}
+
+// Revealed returns another program's text, as a log has it after its heading and its bars.
+func Revealed(text foreign.Text) string {
+	var log strings.Builder
+	foreign.NewLog(&log).Print("", text)
+	return strings.TrimSuffix(strings.ReplaceAll(strings.TrimPrefix(log.String(), ":\n| "), "\n| ", "\n"), "\n")
 }
