@@ -22,6 +22,7 @@ var (
 	SmallBytes   = Limit{4 << 20, "bytes after decompression", false}
 	Line         = Limit{1 << 20, "bytes in a line", false}
 	Lines        = Limit{400_000, "lines", true}
+	Settings     = Limit{1_000_000, "configuration values that differ between the samples of a benchmark", false}
 	Objects      = Limit{500_000, "JSON objects", true}
 	Values       = Limit{6_000_000, "values", true}
 	Transactions = Limit{2_000_000, "transactions, operations and named values", true}

@@ -1,8 +1,9 @@
 package compare
 
 import (
-	"fmt"
+	"errors"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -87,7 +88,10 @@ func (p *outputParser) checkPrefix(lines []string) error {
 	if strings.TrimSpace(prefix) == "" {
 		return nil
 	}
-	err := fmt.Errorf("lines start with an unknown prefix, such as %.60q: remove it", prefix)
+	err := errors.New("lines start with an unknown prefix: remove it")
+	example := lines[slices.IndexFunc(lines, func(line string) bool {
+		return strings.HasPrefix(line, prefix) && beforeData.MatchString(line)
+	})]
 	hidden, packages := false, map[string]bool{}
 	for _, line := range lines {
 		if m := hiddenHeader.FindStringSubmatch(line); m != nil && !strings.HasPrefix(line, m[0]) {
@@ -95,10 +99,11 @@ func (p *outputParser) checkPrefix(lines []string) error {
 		}
 	}
 	if delete(packages, ""); len(packages) > 1 {
-		return err
+		p.quote(example)
+		return p.quoting(err, "the file")
 	}
 	if hidden {
-		p.complain(err.Error())
+		p.complainOf(example, err.Error())
 	}
 	return nil
 }

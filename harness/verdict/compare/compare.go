@@ -74,6 +74,8 @@ type comparison struct {
 
 	GoTest   bool     `json:"go_test,omitempty"`  // made by [twoOutputs]
 	Problems []string `json:"problems,omitempty"` // failures, violations and damage that a file shows
+
+	quoting func(error) error // attaches the lines of the files that show those problems; or nil
 }
 
 // A caseLine compares one benchmark case on the two sides.

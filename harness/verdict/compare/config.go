@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"github.com/cespare/xxhash/v2"
 )
 
 var (
@@ -28,6 +30,12 @@ type keyChange struct {
 	value string
 }
 
+// A setting is a change together with its key.
+type setting struct {
+	key string
+	keyChange
+}
+
 // changesUpTo counts the changes before the sample of that index.
 func (h keyHistory) changesUpTo(index int) int {
 	return sort.Search(len(h.changes), func(i int) bool { return h.changes[i].from > index })
@@ -40,15 +48,20 @@ func (h keyHistory) valueAt(index int) string {
 	return ""
 }
 
-// values counts the samples of each value, and reports whether one run of a package has several.
+// values counts the samples of each value, and reports whether one run of a package has several. It steps over the
+// samples between two changes, so a key that changes rarely is cheap.
 func (h keyHistory) values(samples []sample) (counts map[string]int, withinRun bool) {
 	counts = map[string]int{}
 	last := ""
-	for i, s := range samples {
-		value := h.valueAt(s.index)
-		withinRun = withinRun || i > 0 && s.run == samples[i-1].run && value != last
-		counts[value]++
-		last = value
+	for i := 0; i < len(samples); {
+		end := len(samples)
+		if next := h.changesUpTo(samples[i].index); next < len(h.changes) {
+			end = sort.Search(len(samples), func(k int) bool { return samples[k].index >= h.changes[next].from })
+		}
+		value := h.valueAt(samples[i].index)
+		withinRun = withinRun || i > 0 && samples[i].run == samples[i-1].run && value != last
+		counts[value] += end - i
+		last, i = value, end
 	}
 	return counts, withinRun
 }
@@ -72,28 +85,54 @@ func (p *outputParser) setKey(key, value string) {
 		from--
 	}
 	p.config[key] = keyHistory{append(h.changes, keyChange{from, value}), h.printed || p.pending || p.started}
+	p.changes = append(p.changes, setting{key, keyChange{from, value}})
 }
 
 func (p *outputParser) nextIndex() int { return len(p.samples) + len(p.current) }
 
-// changedKeys returns the keys that are set between the first and the last of the samples.
-func (out *testOutput) changedKeys(samples []sample) (keys []string) {
-	for key, h := range out.config {
-		if len(samples) > 1 && h.changesUpTo(samples[0].index) != h.changesUpTo(samples[len(samples)-1].index) {
-			keys = append(keys, key)
+// sumConfigurations gives each sample the checksum of the keys that have a value at it.
+func (out *testOutput) sumConfigurations() {
+	var sum uint64
+	terms, changes := map[string]uint64{}, out.changes
+	for i := range out.samples {
+		for ; len(changes) > 0 && changes[0].from <= i; changes = changes[1:] {
+			c, term := changes[0], uint64(0)
+			if c.value != "" {
+				term = xxhash.Sum64String(c.key + ":" + c.value)
+			}
+			sum += term - terms[c.key]
+			terms[c.key] = term
 		}
+		out.samples[i].config = sum
+	}
+}
+
+// changedKeys returns at least the keys whose values differ between some of the samples.
+func (out *testOutput) changedKeys(samples []sample) (keys []string) {
+	if !slices.ContainsFunc(samples, func(s sample) bool { return s.config != samples[0].config }) {
+		return nil
+	}
+	upTo := func(s sample) int {
+		return sort.Search(len(out.changes), func(i int) bool { return out.changes[i].from > s.index })
+	}
+	between := out.changes[upTo(samples[0]):upTo(samples[len(samples)-1])]
+	if len(between) > len(out.config) {
+		return slices.Collect(maps.Keys(out.config))
+	}
+	for _, c := range between {
+		keys = append(keys, c.key)
 	}
 	return keys
 }
 
-// varyingKeys classifies the keys that have several values for one benchmark within a file.
+// varyingKeys classifies those of the keys that have several values for one benchmark within a file.
 // A key that differs only between the files describes what is being compared, and is left out.
 //
 // A varying key separates the results, unless it is evidently log text of go test: a running
 // benchmark printed it, and it does not describe whole runs in the same way in both files; or,
 // like a seed, it never has the same value twice.
-func varyingKeys(a, b *testOutput, ofA, ofB []sample) (separating, logged []string) {
-	for _, key := range sortedSet(append(a.changedKeys(ofA), b.changedKeys(ofB)...)) {
+func varyingKeys(keys []string, a, b *testOutput, ofA, ofB []sample) (separating, logged []string) {
+	for _, key := range keys {
 		x, withinA := a.config[key].values(ofA)
 		y, withinB := b.config[key].values(ofB)
 		if len(x) <= 1 && len(y) <= 1 {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"xidlab/harness/result"
+	"xidlab/internal/foreign"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/textfile"
@@ -21,6 +22,7 @@ func (cfg Config) files(a, b string, o Options) (none Finding, err error) {
 	if err != nil {
 		return none, err
 	}
+	quoting := func(err error) error { return outA.quoting(outB.quoting(err, b), a) }
 	var c Finding
 	remedy := "measure both on one machine"
 	switch {
@@ -38,8 +40,9 @@ func (cfg Config) files(a, b string, o Options) (none Finding, err error) {
 	case errors.Is(err, errMachines):
 		return none, fmt.Errorf("%w; %s", err, remedy)
 	case err != nil:
-		return none, err
+		return none, quoting(err)
 	}
+	c.quoting = quoting
 	c.setFiles(a, b)
 	return c, nil
 }
@@ -73,7 +76,8 @@ func readMeasurements(path string) (*measured.Run, *testOutput, error) {
 	case err == nil:
 		return nil, out, nil
 	default:
-		err = fmt.Errorf("%s: %s; name the output of go test -bench, or an intact result of xbench run", path, format.Line(err.Error()))
+		cause := fmt.Errorf("%s: %s; name the output of go test -bench, or an intact result of xbench run", path, format.Line(err.Error()))
+		err = &foreign.Error{Err: cause, Heading: path + " has the line", Printed: foreign.Of(err)}
 	}
 	if result.Locate(path) != path { // NAME also stands for NAME.json
 		if run, err := result.Load(path); err == nil {

@@ -11,14 +11,18 @@ import (
 
 	"golang.org/x/perf/benchfmt"
 
+	"xidlab/internal/foreign"
+	"xidlab/internal/format"
 	"xidlab/internal/limit"
 )
 
 // testOutput is the parsed output of go test -bench.
 type testOutput struct {
 	samples  []sample
-	problems []string // failures and damage that may have cost whole benchmarks
+	problems []string     // failures and damage that may have cost whole benchmarks
+	quoted   foreign.Text // the first line that shows such a problem
 	config   map[string]keyHistory
+	changes  []setting // of all keys, in order
 	units    benchfmt.UnitMetadataMap
 	goTest   bool // go test evidently wrote the file, so that each package must end with PASS or FAIL
 }
@@ -26,8 +30,9 @@ type testOutput struct {
 // A sample is one result line, or the reason why it is missing.
 type sample struct {
 	pkg, name string
-	index     int // in testOutput.samples
-	run       int // index of the first sample of this run of the package
+	index     int    // in testOutput.samples
+	config    uint64 // a checksum of the values of all keys
+	run       int    // index of the first sample of this run of the package
 	machine   [len(machineKeys)]string
 	values    map[string]float64 // by unit, as printed, but sec/op as ns/op
 	problem   string
@@ -52,7 +57,7 @@ var (
 	statusLine     = regexp.MustCompile(`--- (FAIL|SKIP): (\S+)`)
 	headerLine     = regexp.MustCompile(`(goos|^goarch|^pkg|^cpu):(?:\s+|$)(.*)`)
 	packageEnd     = regexp.MustCompile(`^(ok|FAIL)\s+(\S+)\s+(?:[\d.]+s|\(cached\)|\[.* failed\])`)
-	crashLine      = regexp.MustCompile(`(?:^|\t)((?:panic: |fatal error: |signal: |exit status \d).*)`)
+	crashLine      = regexp.MustCompile(`(?:^|\t)(panic: |fatal error: |signal: |exit status \d{1,3})`)
 	logLine        = regexp.MustCompile(`^\s+\S+\.go:\d+: `)
 	procsSuffix    = regexp.MustCompile(`-(\d+)$`)
 )
@@ -84,9 +89,10 @@ func parseOutput(text string) (*testOutput, error) {
 	}
 	switch {
 	case len(p.samples) > 0:
+		p.sumConfigurations()
 		return &p.testOutput, nil
 	case len(p.problems) > 0:
-		return nil, fmt.Errorf("no benchmark results (%s)", p.problems[0])
+		return nil, p.quoting(fmt.Errorf("no benchmark results (%s)", p.problems[0]), "the file")
 	}
 	return nil, errors.New("no benchmark results")
 }
@@ -125,8 +131,27 @@ type outputParser struct {
 	outerConfig map[string]string // earlier values of the keys that this test process has set
 }
 
-func (p *outputParser) complain(text string) {
-	p.problems = append(p.problems, fmt.Sprintf("%.200s", strings.Join(strings.Fields(text), " ")))
+// complain records a problem. Of the file's text, it may have only names.
+func (p *outputParser) complain(problem string) { p.problems = append(p.problems, problem) }
+
+// complainOf also keeps the line that shows the problem. It may have a secret, so only the log gets it, and whole.
+func (p *outputParser) complainOf(line, problem string) {
+	p.complain(problem)
+	p.quote(line)
+}
+
+func (p *outputParser) quote(line string) {
+	if p.quoted.Empty() {
+		p.quoted = foreign.New(format.Inert(line))
+	}
+}
+
+// quoting attaches the kept line to an error, which may be nil.
+func (out *testOutput) quoting(err error, file string) error {
+	if err == nil || out == nil || out.quoted.Empty() {
+		return err
+	}
+	return &foreign.Error{Err: err, Heading: file + " has the line", Printed: out.quoted}
 }
 
 // streams unwraps go test -json, whose events split lines and interleave packages.
@@ -138,7 +163,7 @@ func (p *outputParser) streams(lines []string) []*strings.Builder {
 	for _, line := range lines {
 		var event struct{ Action, Package, Test, Output string }
 		if strings.HasPrefix(strings.TrimSpace(line), "{") && json.Unmarshal([]byte(line), &event) != nil && len(byPackage) > 0 {
-			p.complain("damaged JSON event: " + line)
+			p.complainOf(line, "damaged JSON event")
 			continue
 		}
 		if event.Action == "" {
@@ -196,7 +221,7 @@ func (p *outputParser) line(line string) {
 		p.goTest = p.goTest || padded
 		p.pending = !p.figures(text, padded || m != nil && !printedFigures.MatchString(text)) && !p.figures(resultEnd.FindString(text), false)
 	} else if resultEnd.MatchString(text) {
-		p.complain("result without a benchmark name: " + text)
+		p.complainOf(line, "result without a benchmark name")
 		if len(p.current) > 0 { // what was read as its figures may be printed text
 			p.current[len(p.current)-1].problem = "is followed by a result without a name"
 		}
@@ -246,7 +271,7 @@ func (p *outputParser) status(text string) bool {
 	}
 	if m := packageEnd.FindStringSubmatch(text); m != nil {
 		if m[1] == "FAIL" {
-			p.complain(text)
+			p.complainOf(text, "the package "+m[2]+" failed")
 		}
 		p.pkg, p.running, p.goTest = cmp.Or(p.pkg, m[2]), false, true
 		outer := p.outerConfig
@@ -257,7 +282,7 @@ func (p *outputParser) status(text string) bool {
 		return true
 	}
 	if m := crashLine.FindStringSubmatch(text); m != nil {
-		p.complain(m[1])
+		p.complainOf(text, "a process crashed ("+strings.TrimRight(m[1], ": ")+")")
 	}
 	if text == "FAIL" && len(p.problems) == 0 {
 		p.complain("go test printed FAIL")

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/perf/benchfmt"
 
 	"xidlab/internal/format"
+	"xidlab/internal/limit"
 	"xidlab/internal/stats"
 )
 
@@ -36,7 +37,10 @@ func twoOutputs(a, b *testOutput, o Options) (*comparison, error) {
 	}
 	pkg := func(s sample) string { return s.pkg }
 	packages := slices.Compact(append(a.distinct(pkg), b.distinct(pkg)...))
-	keys := c.separatingKeys(a, b, len(packages) > 1)
+	keys, err := c.separatingKeys(a, b, len(packages) > 1)
+	if err != nil {
+		return nil, err
+	}
 	namesA, rowsA := a.rows(len(packages) > 1, keys, o)
 	namesB, rowsB := b.rows(len(packages) > 1, keys, o)
 	separated := ""
@@ -62,19 +66,26 @@ func twoOutputs(a, b *testOutput, o Options) (*comparison, error) {
 }
 
 // separatingKeys returns the configuration keys that divide each benchmark into cases.
-func (c *comparison) separatingKeys(a, b *testOutput, withPackage bool) map[string][]string {
+func (c *comparison) separatingKeys(a, b *testOutput, withPackage bool) (map[string][]string, error) {
 	namesA, rowsA := a.rows(withPackage, nil, Options{})
 	namesB, rowsB := b.rows(withPackage, nil, Options{})
 	keys := map[string][]string{}
 	var ignored []string
+	var settings int64 // each changed key counts once for a benchmark, and each separating key once for a sample
 	for _, name := range sortedSet(append(namesA, namesB...)) {
-		separating, logged := varyingKeys(a, b, rowsA[name], rowsB[name])
+		ofA, ofB := rowsA[name], rowsB[name]
+		changed := sortedSet(append(a.changedKeys(ofA), b.changedKeys(ofB)...))
+		separating, logged := varyingKeys(changed, a, b, ofA, ofB)
 		keys[name], ignored = separating, append(ignored, logged...)
+		settings += int64(len(changed)) + int64(len(separating))*int64(len(ofA)+len(ofB))
+		if err := limit.Settings.Check(settings); err != nil {
+			return nil, err
+		}
 	}
 	if len(ignored) > 0 {
 		c.Warnings = append(c.Warnings, "Keys read as printed text, whose results are pooled: "+format.First(sortedSet(ignored), 5)+".")
 	}
-	return keys
+	return keys, nil
 }
 
 // judgeCases adds a line for each metric of the named cases.

@@ -100,6 +100,9 @@ func (f Finding) Err() error {
 	if f.Store != nil && f.Count(slower) == 0 && f.Store.err() != nil {
 		return fmt.Errorf("in the store, %w", f.Store.err())
 	}
+	if f.quoting != nil {
+		return f.quoting(f.err())
+	}
 	return f.err()
 }
 

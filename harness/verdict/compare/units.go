@@ -29,7 +29,7 @@ func (p *outputParser) declareUnit(text string) {
 	for p.reader.Scan() {
 		u, ok := p.reader.Result().(*benchfmt.UnitMetadata)
 		if !ok || unitValues[strings.ToLower(u.Key)] != nil && !slices.Contains(unitValues[u.Key], u.Value) {
-			p.complain(fmt.Sprintf("cannot use %.80q: give a unit one of better=lower|higher and one of assume=exact|nothing", text))
+			p.complainOf(text, "cannot use a Unit line: give a unit one of better=lower|higher and one of assume=exact|nothing")
 		}
 	}
 	p.units = p.reader.Units()
