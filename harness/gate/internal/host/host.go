@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"time"
 )
@@ -87,4 +88,14 @@ func HashFolder(h io.Writer, dir string) error {
 		fmt.Fprintln(h, at)
 		return HashFile(h, path)
 	})
+}
+
+// Run runs a command in a [Group].
+func Run(cmd *exec.Cmd) error {
+	group, err := NewGroup(cmd)
+	if err != nil {
+		return err
+	}
+	defer group.Release()
+	return cmd.Run()
 }
