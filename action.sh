@@ -212,6 +212,6 @@ fi
 output verdict "$verdict"
 
 [[ $code == 3 ]] || exit "$code"
-message="INCONCLUSIVE: a regression was not ruled out. Run the job again, or raise -budget in the input flags."
+message="INCONCLUSIVE: a regression was not ruled out. The summary has the cause and the remedy."
 [[ $GATE_FAIL_ON_INCONCLUSIVE == false ]] || { annotate error "$message" && exit 3; }
 annotate warning "$message"

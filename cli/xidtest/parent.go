@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"xidlab/internal/build"
+	"xidlab/internal/foreign"
 	"xidlab/internal/format"
 )
 
@@ -89,6 +90,7 @@ func (c *call) delegate(ctx context.Context) {
 	case report != "":
 		c.Error("\n" + string(found) + report)
 	default:
+		foreign.NewLog(c.Output()).PrintErrors(err)
 		c.Error("NO VERDICT:", err)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"xidlab/harness/gate/internal/experiment"
 	"xidlab/internal/build"
 	"xidlab/internal/exit"
+	"xidlab/internal/foreign"
 	"xidlab/internal/format"
 	"xidlab/variants"
 )
@@ -85,7 +86,7 @@ func (c *Config) options(ctx context.Context) (o *experiment.Options, notes []st
 		Slice: c.Slice, Long: c.Long, Timeout: cmp.Or(c.Timeout, max(c.Budget/10, 5*time.Second)), Now: c.Now,
 		Layouts: c.Layouts, Seed: *cmp.Or(c.Seed, new(rand.Uint64()>>1)), Disturbed: c.Disturbed,
 		Identity: !c.MeasureIdentical, Reach: true, Better: map[string]experiment.Direction{},
-		OnNote: c.note, OnOutput: func(lines string) { fmt.Fprint(c.Log, lines) },
+		OnNote: c.note, Log: foreign.NewLog(c.Log),
 	}
 	if o.Dir = c.Dir; o.Dir == "" {
 		if o.Dir, err = os.Getwd(); err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path"
 	"regexp"
 	"slices"
 	"strconv"
@@ -60,6 +61,7 @@ func (c *Config) chooseBenchmarks(ctx context.Context, o *experiment.Options) er
 		}
 		o.Dir, o.Uncalled, o.ReadsNoFiles = root, otherDesigns, true
 	}
+	o.Harness = path.Join("xidlab", gatePackage)
 	if o.Remedy = c.Remedy; all {
 		o.Optional = c.optional
 	}

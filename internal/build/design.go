@@ -15,6 +15,7 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/tools/go/packages"
 
+	"xidlab/internal/foreign"
 	"xidlab/internal/inspect"
 	"xidlab/internal/parameter"
 )
@@ -75,17 +76,18 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 	if _, err := m.build(ctx, "build", d.ImportPath); errors.Is(err, ErrEnvironment) {
 		return err
 	} else if err != nil {
-		return fmt.Errorf("it does not compile: %w; go build %s shows every error", err, d.ImportPath)
+		return fmt.Errorf("it does not compile: %w", err)
 	}
 	cfg := &packages.Config{Context: ctx, Dir: m.Dir, BuildFlags: m.flags(), Mode: packages.NeedName | packages.NeedTypes}
 	loaded, err := packages.Load(cfg, d.ImportPath, "xidlab/core")
 	if err != nil {
-		return err
+		return goError(fmt.Errorf("cannot read its types: %w", errGoFailed), foreign.New(err.Error()))
 	}
 	byPath := map[string]*packages.Package{}
 	for _, p := range loaded {
 		if len(p.Errors) > 0 {
-			return fmt.Errorf("cannot read its types: %w; build xbench with the same version of Go", p.Errors[0])
+			err := errors.New("cannot read its types, and the log has the reason; build xbench with the same version of Go")
+			return goError(err, foreign.New(p.Errors[0].Error()))
 		}
 		byPath[p.PkgPath] = p
 	}

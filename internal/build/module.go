@@ -3,7 +3,6 @@
 package build
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -14,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/internal/foreign"
 	"xidlab/internal/gotool"
 
 	// Generated code imports these, so go mod tidy and go mod vendor must keep them.
@@ -72,11 +72,10 @@ func (m *Module) Provides(ctx context.Context, pkg string) error {
 	if err == nil || errors.Is(err, ErrEnvironment) || ctx.Err() != nil {
 		return err
 	}
-	if strings.Contains(err.Error(), "package "+pkg+" is not in std") {
+	if foreign.Of(err).Contains("package " + pkg + " is not in std") {
 		return fmt.Errorf("the module in %s does not require a current xidlab: %s", m.Dir, requireHint)
 	}
-	cause, _, _ := strings.Cut(err.Error(), "; to ")
-	return fmt.Errorf("cannot load %s: %s; run go mod edit -tool=xidlab/cmd/xbench, then go mod tidy", pkg, cause)
+	return fmt.Errorf("cannot load %s: %w; run go mod edit -tool=xidlab/cmd/xbench, then go mod tidy", pkg, err)
 }
 
 // Complete makes the dependencies of xbench available to the module. A module that imports only
@@ -122,14 +121,14 @@ func (m *Module) build(ctx context.Context, verb string, args ...string) (string
 }
 
 func (m *Module) run(ctx context.Context, args ...string) (string, error) {
-	var log bytes.Buffer
+	var log foreign.Buffer
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stderr = m.Dir, &log
 	if cmd.Env = append(cmd.Environ(), m.env...); m.temp != "" { // an interrupted build leaves its work folder behind
 		cmd.Env = append(cmd.Env, "GOTMPDIR="+m.temp)
 	}
 	out, err := cmd.Output()
-	switch refusal := gotool.Refusal(log.String()); {
+	switch refusal := gotool.Refusal(log.Text()); {
 	case err == nil:
 		return strings.TrimSuffix(string(out), "\n"), nil
 	case ctx.Err() != nil:
@@ -137,9 +136,18 @@ func (m *Module) run(ctx context.Context, args ...string) (string, error) {
 	case errors.Is(err, exec.ErrNotFound):
 		return "", fmt.Errorf("%w: there is no go command; install Go and add it to PATH", ErrEnvironment)
 	case refusal != "":
-		return "", fmt.Errorf("%w: %s", ErrEnvironment, refusal)
+		err = fmt.Errorf("%w: %s", ErrEnvironment, refusal)
+	case !log.Text().Empty():
+		err = errGoFailed
 	}
-	return "", errors.New(gotool.Complaint(log.String(), err))
+	return "", goError(err, log.Text())
+}
+
+var errGoFailed = errors.New("the log has the go command's errors")
+
+// goError attaches what the go command has printed to err.
+func goError(err error, printed foreign.Text) error {
+	return &foreign.Error{Err: err, Heading: "the go command printed", Printed: printed}
 }
 
 func isDir(path string) bool {

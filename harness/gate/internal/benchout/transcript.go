@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"xidlab/internal/foreign"
 )
 
 // A lineWriter passes each line to a function. It keeps only the end of a long line:
@@ -123,12 +125,12 @@ func (t *Transcript) stderr(line string) {
 }
 
 // Printed returns the last lines of the current benchmark's standard output, unchanged. Event may call it.
-func (t *Transcript) Printed() string { return strings.Join(t.out.kept, "\n") }
+func (t *Transcript) Printed() foreign.Text { return foreign.New(strings.Join(t.out.kept, "\n")) }
 
 // Cause returns the lines that explain an exit with that code, unchanged.
-func (t *Transcript) Cause(code int) string {
+func (t *Transcript) Cause(code int) foreign.Text {
 	if t.crash != "" && code != 0 && code != 1 { // the runtime exits with 2, or by a signal
-		return t.crash
+		return foreign.New(t.crash)
 	}
-	return strings.Join(slices.Concat(t.out.kept, t.errors.kept), "\n")
+	return foreign.New(strings.Join(slices.Concat(t.out.kept, t.errors.kept), "\n"))
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+
+	"xidlab/internal/test/testtext"
 )
 
 func transcribe(t *testing.T, stdout, stderr string) *Transcript {
@@ -49,7 +51,7 @@ func TestCrashCause(t *testing.T) {
 		{"goos: linux\ncannot listen\n", "", 1, "cannot listen"},
 		{"goos: linux\nBenchmarkX \t", "", -1, ""},
 	} {
-		if got := transcribe(t, c.stdout, c.stderr).Cause(c.code); got != c.want {
+		if got := testtext.Revealed(transcribe(t, c.stdout, c.stderr).Cause(c.code)); got != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}
@@ -67,7 +69,7 @@ func TestMessagesOfGo127EqualThoseOfGo126(t *testing.T) {
 			for line := range strings.Lines(printed) {
 				out.stdout(strings.TrimSuffix(line, "\n"))
 			}
-			if got := out.Printed() + "\n"; got != c.go126 || !out.Logged {
+			if got := testtext.Revealed(out.Printed()) + "\n"; got != c.go126 || !out.Logged {
 				t.Errorf("the message of %q is %q, want %q", printed, got, c.go126)
 			}
 		}
@@ -90,7 +92,7 @@ func TestLinesAreWholeOrAbsent(t *testing.T) {
 		for n, whole := range map[int]bool{longestLine - 1: true, longestLine: false} {
 			line := start + strings.Repeat("Z ", longestLine)[:n-2*len(start)] + start
 			for _, out := range []*Transcript{transcribe(t, line+"\n", ""), transcribe(t, "", line+"\n")} {
-				if got := out.Cause(2); whole && got != line || !whole && strings.Contains(got, "Z") {
+				if got := testtext.Revealed(out.Cause(2)); whole && got != line || !whole && strings.Contains(got, "Z") {
 					t.Errorf("a line of %d bytes after %q became one of %d", n, start, len(got))
 				}
 			}
@@ -100,7 +102,7 @@ func TestLinesAreWholeOrAbsent(t *testing.T) {
 
 func TestOnlyTheLastLinesAreKept(t *testing.T) {
 	chatter := strings.Repeat("x\n", 3*keptLines)
-	got := transcribe(t, strings.Repeat("x", 2*longestLine)+"\n"+chatter+"no table\n", chatter).Cause(1)
+	got := testtext.Revealed(transcribe(t, strings.Repeat("x", 2*longestLine)+"\n"+chatter+"no table\n", chatter).Cause(1))
 	if lines := strings.Split(got, "\n"); len(lines) != 2*keptLines || lines[keptLines-1] != "no table" {
 		t.Errorf("the cause is %q", got)
 	}

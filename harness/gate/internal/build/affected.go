@@ -14,18 +14,19 @@ import (
 	"xidlab/harness/gate/internal/host"
 )
 
-// affected returns the packages of each side's test binary that have changed or can start a process, or that can refer
-// to such a package. In equal binaries, only the calls that start a process matter, and one side shows those.
+// affected returns the packages of each side's test binary that have changed, can start a process or can open a file,
+// or that can refer to such a package. In equal binaries, only those calls matter, and one side shows them.
 func (s *Sides) affected(p *Pair) (packages [2][]string, err error) {
 	if err := s.sameSettings(p); err != nil && !p.equal {
 		return packages, err
 	}
 	linked := [2]map[string]*listedPackage{s.Trees[Base].linkedInto(p.Path), s.Trees[Work].linkedInto(p.Path)}
 	seeds, edited := map[string]bool{}, false
+	harness := s.harnessOf(s.Trees[Work], p.Path)
 	for side, t := range s.Trees {
 		for _, path := range slices.Sorted(maps.Keys(linked[side])) {
 			pkg, other := linked[side][path], cmp.Or(linked[1-side][path], new(listedPackage))
-			if pkg.facts.startsProcesses {
+			if pkg.facts.startsProcesses || pkg.facts.access == VisibleAccess && !harness[path] && !s.ReadsNoFiles {
 				seeds[plain(path)] = true
 			}
 			if pkg.Dir == other.Dir { // in GOROOT, in the module cache, or outside the repository
@@ -97,8 +98,21 @@ func (s *Sides) sameSettings(p *Pair) error {
 		return errors.New("the default GODEBUG has changed")
 	case b.flags.Values("gcflags") != nil || b.flags.Values("asmflags") != nil: // the listing's would replace them
 		return errors.New("GOFLAGS has -gcflags or -asmflags")
+	case b.flags.Values("toolexec") != nil:
+		return errors.New("GOFLAGS has -toolexec, whose program may have changed")
+	case usesProfile(a, p.Sides[Base]) || usesProfile(b, p.Sides[Work]):
+		return errors.New("a profile guides the optimization of all packages")
 	}
 	return nil
+}
+
+// usesProfile reports whether -pgo has a profile for the package's test binary.
+func usesProfile(t *Tree, pkg Package) bool {
+	profile := cmp.Or(t.flags.Last("pgo"), "auto")
+	if profile == "auto" {
+		return host.Exists(filepath.Join(pkg.Dir, "default.pgo"))
+	}
+	return profile != "off"
 }
 
 // linkedInto returns the packages of a test binary, without the generated main package.

@@ -9,14 +9,12 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/cespare/xxhash/v2"
 	"golang.org/x/sync/errgroup"
 
-	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
 )
 
@@ -126,8 +124,7 @@ func (s *Sides) Equal(ctx context.Context, p Pair, layout uint64) (bool, error) 
 	return sums[Base] == sums[Work], nil
 }
 
-// Hash writes the binaries of a link order, the testdata folders, the changed data files and the
-// installed tools to h. Every changed file counts as data if a process could build a program from it.
+// Hash writes the binaries of a link order, the testdata folders, the changed files and the installed tools to h.
 func (s *Sides) Hash(h io.Writer, layout uint64) error {
 	for _, p := range s.Pairs {
 		for side, pkg := range p.Sides {
@@ -140,11 +137,8 @@ func (s *Sides) Hash(h io.Writer, layout uint64) error {
 		}
 	}
 	if c := s.Checkout; c != nil {
-		starts := slices.ContainsFunc(s.Pairs, func(p Pair) bool { return p.Starts })
 		for _, file := range c.Changed {
-			if checkout.MayBeData(file) || starts {
-				fmt.Fprintln(h, file, host.HashFile(h, filepath.Join(c.Work, file)) == nil) // it may be gone
-			}
+			fmt.Fprintln(h, file, host.HashFile(h, filepath.Join(c.Work, file)) == nil) // it may be gone
 		}
 	}
 	return errors.Join(host.HashFolder(h, s.Trees[Base].goBin()), host.HashFolder(h, s.Trees[Work].goBin()))

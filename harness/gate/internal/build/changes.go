@@ -3,13 +3,17 @@ package build
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 
+	"xidlab/harness/gate/internal/host"
 	"xidlab/harness/gate/internal/reach"
+	"xidlab/internal/foreign"
 )
 
 // Changes compares the compiled symbols of some pairs. The result lacks each pair in which the symbols might not show
@@ -46,7 +50,7 @@ func (s *Sides) Changes(ctx context.Context, pairs []string) (map[string]*reach.
 		if err := cmp.Or(<-errs, <-errs); ctx.Err() != nil {
 			return nil, ctx.Err()
 		} else if err != nil {
-			s.Note(unknown + "the compiler's listing was not understood: " + err.Error())
+			s.noteFailure(fmt.Errorf(unknown+"the compiler's listing was not understood: %w", err))
 			continue
 		}
 		for pair := range batch {
@@ -54,6 +58,7 @@ func (s *Sides) Changes(ctx context.Context, pairs []string) (map[string]*reach.
 				listings[Base][pair] = listings[Work][pair]
 			}
 			changes[pair] = reach.Compare(pair, [2]reach.Listing{listings[Base][pair], listings[Work][pair]})
+			changes[pair].ReadsNoFiles = s.harnessOf(s.Trees[Work], pair)
 			for _, pkg := range s.Trees[Work].linkedInto(pair) {
 				changes[pair].AllMethods = changes[pair].AllMethods || pkg.facts.listsTypes
 			}
@@ -66,6 +71,9 @@ func (s *Sides) Changes(ctx context.Context, pairs []string) (map[string]*reach.
 func (t *Tree) listings(ctx context.Context, affected map[string][2][]string, side int, needsPaths bool) (
 	map[string]reach.Listing, error) {
 	var flags []string
+	if !slices.ContainsFunc(slices.Collect(maps.Values(affected)), func(p [2][]string) bool { return len(p[side]) > 0 }) {
+		return map[string]reach.Listing{}, nil
+	}
 	const list = "=-S -dwarf=false"
 	for pair, packages := range affected {
 		flags = append(flags, "-gcflags="+pair+list) // external tests inherit them, even if the package has no file
@@ -80,8 +88,17 @@ func (t *Tree) listings(ctx context.Context, affected map[string][2][]string, si
 		flags = append(flags, "-trimpath")
 	}
 	slices.Sort(flags)
-	cmd := t.goCommand(ctx, slices.Concat(strings.Fields("list -export -test -buildvcs=false -v=false -x=false"),
+	verb := []string{"test", "-c", "-o", os.DevNull, "-vet=off", "-ldflags=-s -w"}
+	if t.listCompiles { // this saves linking, and takes several packages even in Go 1.20
+		verb = []string{"list", "-export", "-test"}
+	}
+	cmd := t.goCommand(ctx, slices.Concat(verb, strings.Fields("-buildvcs=false -v=false -x=false"),
 		slices.Compact(flags), slices.Sorted(maps.Keys(affected)))...)
+	group, err := host.NewGroup(cmd)
+	if err != nil {
+		return nil, err
+	}
+	defer group.Release()
 	log, err := cmd.StderrPipe()
 	if err == nil {
 		err = cmd.Start()
@@ -96,7 +113,8 @@ func (t *Tree) listings(ctx context.Context, affected map[string][2][]string, si
 	}
 	for heading := range all {
 		if t.folders[strings.Trim(plain(heading), "[]")] == "" {
-			return nil, fmt.Errorf("unknown package %s", heading)
+			return nil, &foreign.Error{Err: errors.New("it has an unknown package, which the log names"),
+				Heading: "the compiler listed", Printed: foreign.New(heading)}
 		}
 	}
 	listings := map[string]reach.Listing{}

@@ -56,3 +56,6 @@ func (t *Tree) TestEnviron(dir string) []string {
 	}
 	return env
 }
+
+// TestArgs returns the test flags of GOFLAGS and [Config.TestArgs], with this side's paths.
+func (t *Tree) TestArgs() []string { return t.args }

@@ -24,7 +24,7 @@ func (t *Tree) loadOverlay() error {
 		err = json.Unmarshal(data, &overlay)
 	}
 	if err != nil {
-		return t.failure("", fmt.Errorf("-overlay in GOFLAGS: %w", err))
+		return t.unbuilt(fmt.Errorf("-overlay in GOFLAGS: %w", err))
 	}
 	t.overlay = map[string]string{}
 	for from, to := range overlay.Replace {

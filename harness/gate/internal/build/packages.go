@@ -4,11 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,6 +13,7 @@ import (
 
 	"xidlab/harness/gate/internal/benchsource"
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/foreign"
 )
 
 // A Package is a package with tests. The zero value stands for one that a side lacks.
@@ -35,8 +33,8 @@ func (p Package) builds() bool { return p.Path != "" && p.Broken == nil }
 type listedPackage struct {
 	ImportPath, Dir, Name string
 	Standard              bool
-	Module                struct{ Dir, GoVersion string }
-	Match, Deps           []string
+	Module                struct{ Path, Dir, GoVersion string }
+	Match, Imports, Deps  []string
 	Error                 *loadError
 	DepsErrors            []*loadError
 
@@ -49,17 +47,12 @@ type listedPackage struct {
 	facts sourceFacts // inspectSources sets them
 }
 
-const listedFields = "ImportPath,Dir,Name,Standard,Module,Match,Deps,Error,DepsErrors,EmbedFiles,DefaultGODEBUG," +
+const listedFields = "ImportPath,Dir,Name,Standard,Module,Match,Imports,Deps,Error,DepsErrors,EmbedFiles,DefaultGODEBUG," +
 	"GoFiles,CgoFiles,TestGoFiles,XTestGoFiles,InvalidGoFiles,CFiles,CXXFiles,HFiles,SFiles,SysoFiles,SwigFiles,SwigCXXFiles"
 
-type loadError struct{ Pos, Err string }
+type loadError struct{ Pos, Err foreign.Text }
 
-func (e *loadError) Error() string {
-	if e.Pos == "" {
-		return e.Err
-	}
-	return e.Pos + ": " + e.Err
-}
+func (e *loadError) text() foreign.Text { return foreign.Join(": ", e.Pos, e.Err) }
 
 func (p *listedPackage) files() []string {
 	return slices.Concat(p.GoFiles, p.CgoFiles, p.TestGoFiles, p.XTestGoFiles, p.InvalidGoFiles)
@@ -81,17 +74,17 @@ func (t *Tree) goList(ctx context.Context, args ...string) (listed []*listedPack
 	return listed, nil
 }
 
-// A selection is what some patterns match on one side. Its maps are keyed by cleaned patterns.
+// A selection is what some patterns match on one side. matched and missing are keyed by cleaned patterns.
 type selection struct {
 	packages []Package
-	modules  []string // the folders of the modules that were reached
+	modules  map[string]string // the paths of the modules that were reached, by their folders
 	matched  map[string]bool
 	missing  map[string]error // what the pattern names is new, removed or mistyped
 }
 
 // packages returns the packages of the patterns that have tests.
 func (t *Tree) packages(ctx context.Context, patterns []string) (selection, error) {
-	s := selection{matched: map[string]bool{}, missing: map[string]error{}}
+	s := selection{modules: map[string]string{}, matched: map[string]bool{}, missing: map[string]error{}}
 	var present []string
 	for _, pattern := range patterns {
 		if dir := t.patternRoot(pattern); dir != "" && !host.Exists(dir) {
@@ -109,8 +102,8 @@ func (t *Tree) packages(ctx context.Context, patterns []string) (selection, erro
 	}
 	for _, p := range listed {
 		if p.Error != nil && len(p.files()) == 0 {
-			err := t.failure(p.Error.Error(), p.Error)
-			if !missingPackage.MatchString(p.Error.Err) || len(p.Match) == 0 {
+			err := t.failure(p.Error.text())
+			if !p.Error.Err.Matches(missingPackage) || len(p.Match) == 0 {
 				return s, err
 			}
 			for _, pattern := range p.Match {
@@ -121,9 +114,7 @@ func (t *Tree) packages(ctx context.Context, patterns []string) (selection, erro
 		for _, pattern := range p.Match {
 			s.matched[path.Clean(pattern)] = true
 		}
-		if !slices.Contains(s.modules, p.Module.Dir) {
-			s.modules = append(s.modules, p.Module.Dir)
-		}
+		s.modules[p.Module.Dir] = p.Module.Path
 		if slices.ContainsFunc(p.files(), isTestFile) {
 			s.packages = append(s.packages, t.inspect(ctx, p))
 		}
@@ -141,37 +132,6 @@ func (t *Tree) patternRoot(pattern string) string {
 	}
 	return host.AbsoluteIn(t.dir, pattern)
 }
-
-// nestedModules returns the benchmark functions of the modules that lie below a pattern such as
-// ./... and are not among those reached.
-func (t *Tree) nestedModules(pattern string, reached []string) map[string][]string {
-	root, nested := t.patternRoot(pattern), map[string][]string{}
-	if root == "" || !strings.HasSuffix(pattern, "/...") {
-		return nil
-	}
-	// The walk returns no error: an unreadable folder has nothing to report.
-	_ = fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
-		file := filepath.Join(root, name)
-		switch {
-		case err != nil || name == ".":
-		case entry.IsDir() && (unsearchedFolder.MatchString(entry.Name()) || file == t.goEnv.GOMODCACHE):
-			return fs.SkipDir
-		case isTestFile(name):
-			module := filepath.Dir(host.FindUp("go.mod", filepath.Dir(file), root))
-			at, err := filepath.Rel(t.dir, module)
-			if err != nil || slices.Contains(reached, module) || at == "." {
-				break
-			}
-			if names, _ := benchsource.Declared(file); len(names) > 0 {
-				nested[at] = append(nested[at], names...)
-			}
-		}
-		return nil
-	})
-	return nested
-}
-
-var unsearchedFolder = regexp.MustCompile(`^([._].*|testdata|vendor)$`)
 
 func isTestFile(name string) bool { return strings.HasSuffix(name, "_test.go") }
 
@@ -195,9 +155,9 @@ func (t *Tree) inspect(ctx context.Context, p *listedPackage) Package {
 	pkg.Unloaded = p.Error != nil || len(p.DepsErrors) > 0
 	switch {
 	case p.Error != nil:
-		pkg.Broken = t.failure(p.Error.Error(), p.Error)
+		pkg.Broken = t.failure(p.Error.text())
 	case len(p.DepsErrors) > 0:
-		pkg.Broken = t.failure(p.DepsErrors[0].Error(), p.DepsErrors[0])
+		pkg.Broken = t.failure(p.DepsErrors[0].text())
 	case !parsed: // the toolchain decides: it may know newer syntax than our parser
 		pkg.Broken = t.build(ctx, pkg, 1, os.DevNull)
 	}

@@ -30,7 +30,7 @@ func (s *Sides) updateRequirements(ctx context.Context, patterns []string) {
 		return err == nil
 	}
 	if a.replacesOutside() && !loads() && loads("-mod=mod") {
-		s.Note("the base's go.mod is too old for a module outside the repository, so the gate has raised the " +
+		s.addGap(requirementsGap, "the base's go.mod is too old for a module outside the repository, so the gate has raised the "+
 			"requirements in its copy, and that part of the change is not measured")
 	}
 }

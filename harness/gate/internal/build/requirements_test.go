@@ -39,11 +39,11 @@ func TestBaseWithOldRequirements(t *testing.T) {
 			if got := testfile.Read(t, filepath.Join(dir, "go.mod")); got != mod("1.24.0") {
 				t.Errorf("the user's go.mod is now %q", got)
 			}
-			if noted := strings.Contains(strings.Join(e.notes, "\n"), "raised the requirements"); noted != c.updated {
-				t.Errorf("notes: %q", e.notes)
+			if noted := strings.Contains(strings.Join(e.Gaps[requirementsGap], "\n"), "raised the requirements"); noted != c.updated {
+				t.Errorf("gaps: %q", e.Gaps)
 			}
 			if !c.updated {
-				repotest.WantErrorLine(t, err, "updates to go.mod needed")
+				repotest.WantPrinted(t, err, "updates to go.mod needed")
 			} else if err != nil || !e.Pairs[0].Sides[Base].builds() {
 				t.Fatalf("%v: %+v", err, e.Pairs)
 			}

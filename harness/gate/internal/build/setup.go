@@ -6,16 +6,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"go/version"
 	"maps"
 	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
 
 	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/foreign"
 	"xidlab/internal/gotool"
 )
 
@@ -41,7 +40,8 @@ func (s *Sides) setUpWorkingTree(ctx context.Context) error {
 		}
 	}
 	fromEnvironment, ignored := b.flags.TestArgs()
-	if s.Args = slices.Concat(fromEnvironment, s.TestArgs); len(ignored) > 0 {
+	b.args = slices.Concat(fromEnvironment, s.TestArgs)
+	if len(ignored) > 0 {
 		s.Note("the gate ignores " + gotool.Flags(ignored).String() + " in GOFLAGS: use its own -bench, -skip, -cpu, -slice and -long")
 	}
 	if err := b.probeLinker(ctx); err != nil {
@@ -74,7 +74,7 @@ func (s *Sides) setUpBase(ctx context.Context) (bool, error) {
 		if links, err := a.checkout.MendLinks(ctx); err != nil {
 			return false, &host.Error{Err: err}
 		} else if len(links) > 0 {
-			s.Note("the base's " + links[0] + " links to the working tree's files, so changes there are not measured")
+			s.addGap(IgnoredGap, "the base's "+links[0]+" links to files that only the working tree has, so changes there are not measured")
 		}
 		if err := a.follow(b); err != nil {
 			return false, err
@@ -95,17 +95,12 @@ func (s *Sides) setUpBase(ctx context.Context) (bool, error) {
 	}
 	s.compareHarness(ctx)
 	s.compareToolchains()
-	for _, arg := range s.TestArgs {
-		if strings.Contains(arg, a.checkout.Work+string(os.PathSeparator)) {
-			s.Note("with " + arg + ", both sides read the working tree's copy: a relative path gives each its own")
-		}
-	}
-	variables, err := a.checkout.ShareIgnored(ctx)
-	if err != nil {
+	var err error
+	if s.SharedVariables, err = a.checkout.ShareIgnored(ctx, "-test-flags="+strings.Join(s.TestArgs, " ")); err != nil {
 		return false, err
 	}
-	if len(variables) > 0 {
-		s.Note(strings.Join(variables, ", ") + " leads to git-ignored files that only the working tree has, so changes there are not measured; -setup can give the base its own")
+	for _, arg := range b.args {
+		a.args = append(a.args, a.checkout.RelocateText(arg))
 	}
 	return true, s.replaceTests(Base)
 }
@@ -129,44 +124,12 @@ func (s *Sides) compareHarness(ctx context.Context) {
 	}
 }
 
-var versionLine = regexp.MustCompile(`(?m)^\s*(go|toolchain)[ \t]+(?:go)?(\d[^\s/]*)`)
-
-// requestedGo returns the line of a go.mod or go.work that selects the toolchain, which is the one with the later
-// version.
-func requestedGo(file string) (line, name string) {
-	data, _ := os.ReadFile(file) // a missing file has no such line
-	for _, m := range versionLine.FindAllStringSubmatch(string(data), -1) {
-		if version.Compare("go"+m[2], name) >= 0 {
-			line, name = m[1], "go"+m[2]
-		}
-	}
-	return line, name
-}
-
-// compareToolchains notes if the sides ask for different toolchains, since both get that of the working tree.
-func (s *Sides) compareToolchains() {
-	a, b := s.Trees[Base].goEnv, s.Trees[Work].goEnv
-	for _, files := range [][2]string{{a.GOWORK, b.GOWORK}, {a.GOMOD, b.GOMOD}} {
-		oldLine, was := requestedGo(files[Base])
-		newLine, is := requestedGo(files[Work])
-		what := "the requested Go"
-		if oldLine == newLine {
-			what = "the " + newLine + " line"
-		}
-		if was != is && (oldLine == newLine || oldLine == "toolchain" || newLine == "toolchain") {
-			s.Note(fmt.Sprintf("%s changed from %s to %s, but both sides are built with %s, so the toolchain's change "+
-				"is not measured; run go test -bench with each, and use xbench compare",
-				what, cmp.Or(was, "none"), cmp.Or(is, "none"), b.GOVERSION))
-			return
-		}
-	}
-}
-
 // follow gives the base the toolchain and flags of the working tree, and its own module
 // and workspace.
 func (t *Tree) follow(work *Tree) (err error) {
 	c := t.checkout
 	t.goEnv, t.fixedLayout, t.aligned = work.goEnv, work.fixedLayout, work.aligned
+	t.listCompiles = work.listCompiles
 	t.goEnv.GOMOD = host.FindUp("go.mod", t.dir, c.Top)
 	if t.goEnv.GOWORK, err = baseWorkspace(work.goEnv.GOWORK, c.Work, work.dir, c.Top, t.dir); err != nil {
 		return err
@@ -175,7 +138,7 @@ func (t *Tree) follow(work *Tree) (err error) {
 		err = t.relocateModules()
 	}
 	if err != nil {
-		return t.failure(err.Error(), err)
+		return t.unbuilt(err)
 	}
 	return nil
 }
@@ -207,7 +170,11 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 			env = append(env, "GOBIN="+t.goBin())
 		}
 		cmd.Env = append(t.buildEnviron(env), "XBENCH_SIDE="+sideNames[side], "XBENCH_WORKTREE="+top)
-		host.Detach(cmd)
+		var group *host.Group
+		if group, err = host.NewGroup(cmd); err != nil {
+			return err
+		}
+		s.setups = append(s.setups, group)
 		err = cmd.Run()
 		if _, failed := errors.AsType[*exec.ExitError](err); !failed || ctx.Err() != nil || try == setupTries-1 {
 			break
@@ -225,7 +192,7 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 		} else if !copied {
 			break
 		}
-		s.Note("-setup needs git-ignored files, so the base has copies of them, and changes there are not measured")
+		s.addGap(IgnoredGap, "-setup needs git-ignored files, so the base has copies of them, and changes there are not measured")
 	}
 	own := slices.Sorted(maps.Keys(tools(t.goBin())))
 	switch {
@@ -235,12 +202,14 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 		return &host.Error{Err: fmt.Errorf("cannot run -setup in %s: %w", t.Name, err)}
 	case err != nil && !errors.Is(err, exec.ErrWaitDelay):
 		why := "the log has its output"
-		if s.Log("-setup in "+t.Name, strings.TrimRight(out.String(), "\n")); out.Len() == 0 {
+		printed := foreign.New(out.String())
+		if printed.Empty() {
 			why = "it printed no reason"
-		} else if t.checkout != nil && strings.Contains(gotool.FailureLine(out.String()), t.top) {
+		} else if t.checkout != nil && printed.Contains(t.top) {
 			why += "; the base lacks git-ignored files, which $XBENCH_WORKTREE has"
 		}
-		return fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, why)
+		err = fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, why)
+		return &foreign.Error{Err: err, Heading: "-setup in " + t.Name + " printed", Printed: printed}
 	}
 	if i := slices.IndexFunc(own, func(name string) bool { return !installed[name].IsZero() }); i >= 0 {
 		s.Note(fmt.Sprintf("-setup installs %s, and %s has an older one that both sides would share; %s", own[i], t.usersGoBin(), goBinRemedy))

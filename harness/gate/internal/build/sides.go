@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 
 	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/foreign"
 )
 
 // The indexes of the sides.
@@ -24,17 +24,19 @@ const Base, Work = 0, 1
 
 // A Config specifies what to build.
 type Config struct {
-	Dir      string         // the absolute folder of the working tree to which Patterns are relative
-	Checkout *checkout.Base // nil compares the working tree with itself
-	Copied   []string       // the folders that the base has from the working tree
-	Scratch  string         // an empty folder
-	Patterns []string
-	Tags     string
-	Setup    string                    // a shell command that runs on each side first
-	Tests    map[string][]byte         // by folder: a file that replaces the package's test files
-	TestArgs []string                  // further arguments of the test binaries
-	Note     func(text string)         // receives each limitation of the comparison
-	Log      func(who, printed string) // receives the output of a failed Setup
+	Dir          string         // the absolute folder of the working tree to which Patterns are relative
+	Checkout     *checkout.Base // nil compares the working tree with itself
+	Copied       []string       // the folders that the base has from the working tree
+	Scratch      string         // an empty folder
+	Patterns     []string
+	Tags         string
+	Setup        string            // a shell command that runs on each side first
+	Tests        map[string][]byte // by folder: a file that replaces the package's test files
+	ReadsNoFiles bool              // no benchmark reads a file of the repository outside testdata
+	Harness      string            // the import path of a package that reads no file of the repository, nor do its imports; or ""
+	TestArgs     []string          // further arguments of the test binaries
+	Note         func(text string) // receives each limitation of the comparison
+	Log          *foreign.Log      // receives the output of programs whose failure is only a note
 
 	AfterSetup func() error // if set, it may change the entries of Tests
 }
@@ -44,13 +46,18 @@ type Sides struct {
 	Config
 	Trees [2]*Tree
 	Pairs []Pair
-	Args  []string // the test flags of GOFLAGS, and TestArgs
-	// Unreached has the benchmark functions of each changed module below the patterns, by its folder: ./driver.
+	// Unreached has the benchmark functions of the modules below the patterns that the change may affect. Its keys are
+	// their folders, such as ./driver.
 	Unreached map[string][]string
+	// Gaps has the causes of each kind of gap in the comparison.
+	Gaps map[GapName][]string
+	// SharedVariables names the variables, and -test-flags, that lead both sides to git-ignored files of the working tree.
+	SharedVariables []string
 
 	built map[string]bool // by path of the binary
 
-	sharesGoBin bool // the set-up command has failed without the user's GOBIN
+	setups      []*host.Group // of the set-up commands, which may have left servers for the benchmarks
+	sharesGoBin bool          // the set-up command has failed without the user's GOBIN
 }
 
 // A Pair is a package on both sides.
@@ -59,21 +66,23 @@ type Pair struct {
 	Sides  [2]Package
 	Linked map[string]bool // the repository's folders whose packages either side links
 	Starts bool            // a linked package outside the standard library can start a process
+	Access FileAccess      // the most that a linked package has
 
 	sources [2]uint64 // a checksum of the Go files that each side links
 	equal   bool      // [Sides.Equal] has found its binaries equal
 }
 
-// Prepare sets both sides up and pairs their packages. It builds nothing yet.
+// Prepare sets both sides up and pairs their packages. It builds nothing yet. The caller must close the result, even
+// after an error.
 func Prepare(ctx context.Context, cfg Config) (*Sides, error) {
-	s := &Sides{Config: cfg, built: map[string]bool{}, Unreached: map[string][]string{}}
+	s := &Sides{Config: cfg, built: map[string]bool{}, Unreached: map[string][]string{}, Gaps: map[GapName][]string{}}
 	work := &Tree{Name: "the working tree", dir: cfg.Dir, scratch: filepath.Join(cfg.Scratch, sideNames[Work])}
 	s.Trees, work.usersEnviron = [2]*Tree{work, work}, os.Environ
 	if c := cfg.Checkout; c != nil {
 		base := &Tree{Name: "the base " + c.Commit[:12], dir: c.Dir, top: c.Top, checkout: c, scratch: filepath.Join(cfg.Scratch, sideNames[Base])}
-		for _, text := range c.Omitted {
-			s.Note(text)
-			base.Hint = "; " + text
+		for _, err := range c.Omitted {
+			s.noteFailure(err)
+			base.Hint = "; " + err.Error()
 		}
 		for _, text := range c.Notes {
 			s.Note(text)
@@ -87,10 +96,23 @@ func Prepare(ctx context.Context, cfg Config) (*Sides, error) {
 	}
 	for _, t := range s.Trees {
 		if err := os.MkdirAll(t.goBin(), 0o777); err != nil {
-			return nil, &host.Error{Err: err}
+			return s, &host.Error{Err: err}
 		}
 	}
 	return s, s.findPackages(ctx)
+}
+
+// Close ends the processes that the set-up commands have left in the background.
+func (s *Sides) Close() {
+	for _, group := range s.setups {
+		group.Kill()
+	}
+}
+
+// noteFailure reports an error that only limits the comparison.
+func (s *Sides) noteFailure(err error) {
+	s.Log.PrintErrors(err)
+	s.Note(err.Error())
 }
 
 // sideNames are equally long, so that the paths which contain them are too.
@@ -131,15 +153,7 @@ func (s *Sides) findPackages(ctx context.Context) error {
 			}
 			s.Note(pattern + " matches no package")
 		}
-		nested := s.Trees[Work].nestedModules(pattern, work.modules)
-		if len(nested) > 0 {
-			s.Note(fmt.Sprintf("%s does not match the benchmarks of nested modules; run the gate in %s too", pattern, strings.Join(slices.Sorted(maps.Keys(nested)), ", ")))
-		}
-		for dir, functions := range nested {
-			if s.changes(filepath.Join(s.Dir, dir)) {
-				s.Unreached["./"+filepath.ToSlash(dir)] = functions
-			}
-		}
+		s.findUnreached(ctx, inWork[i], work)
 	}
 	s.pairPackages(base.packages, work.packages)
 	if len(s.Pairs) == 0 {
@@ -148,36 +162,8 @@ func (s *Sides) findPackages(ctx context.Context) error {
 	if err := s.inspectSources(ctx); err != nil {
 		return err
 	}
-	s.noteCopiedChanges()
+	s.findCopiedChanges()
 	return nil
-}
-
-// changes reports whether a file other than Markdown has changed in the folder, or the submodule that holds it.
-func (s *Sides) changes(dir string) bool {
-	dir = s.Trees[Work].InRepository(dir) + "/"
-	return s.Checkout != nil && slices.ContainsFunc(s.Checkout.Changed, func(file string) bool {
-		return strings.HasPrefix(file, dir) && path.Ext(file) != ".md" || strings.HasPrefix(dir, file+"/")
-	})
-}
-
-// noteCopiedChanges names the linked packages whose changes are hidden by Config.Copied.
-func (s *Sides) noteCopiedChanges() {
-	if s.Checkout == nil {
-		return
-	}
-	var hidden []string
-	for _, file := range s.Checkout.Changed {
-		dir := path.Dir(file)
-		if path.Ext(file) == ".go" && !isTestFile(file) && !slices.Contains(hidden, dir) &&
-			slices.ContainsFunc(s.Copied, func(top string) bool { return strings.HasPrefix(file, top+"/") }) &&
-			slices.ContainsFunc(s.Pairs, func(p Pair) bool { return p.Linked[dir] }) {
-			hidden = append(hidden, dir)
-		}
-	}
-	if len(hidden) > 0 {
-		s.Note("both sides use the working tree's " + strings.Join(hidden, ", ") +
-			", so the changes there are not measured" + ownBenchmarks)
-	}
 }
 
 const ownBenchmarks = "; -pkg PATTERN -bench REGEXP compares each side's own benchmarks"

@@ -17,6 +17,7 @@ import (
 
 	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/foreign"
 	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
@@ -51,7 +52,7 @@ func options(t *testing.T, dir string) Config {
 		}
 	})
 	return Config{Dir: dir, Checkout: base, Scratch: base.Scratch, Patterns: []string{"./..."},
-		Log: func(who, printed string) { t.Log(who, printed) }}
+		Log: foreign.NewLog(t.Output())}
 }
 
 func pairSides(t *testing.T, cfg Config, patterns ...string) (e *prepared, err error) {
@@ -62,6 +63,7 @@ func pairSides(t *testing.T, cfg Config, patterns ...string) (e *prepared, err e
 	e = &prepared{}
 	cfg.Note = func(text string) { e.notes = append(e.notes, text) }
 	e.Sides, err = Prepare(t.Context(), cfg)
+	t.Cleanup(e.Close)
 	return e, err
 }
 
@@ -121,12 +123,16 @@ func TestDeclaredAndBrokenPackages(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Fatalf("benchmarks and broken sides: %q, want %q", got, want)
 	}
-	repotest.WantErrorLine(t, e.Pairs[1].Sides[Work].Broken, `^the working tree does not build: .*b_test.go:3`)
-	repotest.WantErrorLine(t, e.Pairs[3].Sides[Base].Broken, `^the base \w+ does not build: .*x.test/m/gen.*-setup`)
+	repotest.WantErrorLine(t, e.Pairs[1].Sides[Work].Broken, `^the working tree does not build: the log has`)
+	repotest.WantPrinted(t, e.Pairs[1].Sides[Work].Broken, `b_test.go:3`)
+	repotest.WantErrorLine(t, e.Pairs[3].Sides[Base].Broken, `^the base \w+ does not build: .*-setup`)
+	repotest.WantPrinted(t, e.Pairs[3].Sides[Base].Broken, `x.test/m/gen`)
 	wantNoted(t, e, "run the gate in nested too")
-	for _, typo := range []string{"./typo", "x.test/m/typo", "-x"} {
+	_, err := pairSides(t, options(t, dir), "./e", "./typo")
+	repotest.WantErrorLine(t, err, "./typo")
+	for _, typo := range []string{"x.test/m/typo", "-x"} {
 		_, err := pairSides(t, options(t, dir), "./e", typo)
-		repotest.WantErrorLine(t, err, typo)
+		repotest.WantPrinted(t, err, typo)
 	}
 }
 
@@ -296,13 +302,9 @@ func TestSetupCommand(t *testing.T) {
 	_, dir := repotest.Files{"repo/go.mod": goModOf("m"), "repo/p/p_test.go": "package p\n"}.Committed(t)
 	o := options(t, filepath.Join(dir, "p"))
 	o.Setup = `[ $XBENCH_SIDE = work ] || { echo generating >&2; echo no schema >&2; echo done; exit 3; }`
-	var log string
-	o.Log = func(_, printed string) { log += printed }
 	_, err := pairSides(t, o)
 	repotest.WantErrorLine(t, err, `^-setup failed in the base \w+ \(exit status 3\): the log has its output$`)
-	if log != "generating\nno schema\ndone" {
-		t.Errorf("the log has %q", log)
-	}
+	repotest.WantPrinted(t, err, "^generating\nno schema\ndone$")
 
 	o.Checkout, o.Setup = nil, `echo "$XBENCH_SIDE $XBENCH_WORKTREE" >>log`
 	mustPairSides(t, o)
@@ -361,6 +363,9 @@ func TestSetupFindsWhatVariablesName(t *testing.T) {
 			o := options(t, dir)
 			o.Setup = command + " got"
 			e, err := pairSides(t, o)
+			if shares := e.Gaps[IgnoredGap] != nil; shares == strings.Contains(command, "GOBIN") {
+				t.Errorf("%s: the gaps are %q", command, e.Gaps)
+			}
 			if err != nil || testfile.Read(t, filepath.Join(e.Trees[Base].dir, "got")) != "input" {
 				t.Errorf("%s: %v", command, err)
 			}
@@ -390,21 +395,7 @@ func TestStoredCgoFlags(t *testing.T) {
 	}
 }
 
-func TestChangedData(t *testing.T) {
-	tracked := repotest.Files{"repo/x.conf": "1", "repo/testdata/x.go": "1", "repo/p.go": "1", "repo/README.md": "1", "repo/.ci/x": "1"}
-	root, dir := tracked.Committed(t)
-	for name := range tracked {
-		tracked[name] = "2"
-	}
-	tracked.Write(t, root)
-	repotest.Files{"repo/data/new.txt": "1", "repo/gate.log": "1", "repo/profiles/x.pprof": "1"}.Write(t, root)
-	got, err := options(t, dir).Checkout.ChangedData(t.Context())
-	if want := "testdata/x.go x.conf data/new.txt"; err != nil || strings.Join(got, " ") != want {
-		t.Errorf("%q, %v; want %s", got, err, want)
-	}
-}
-
-func TestChangedToolchainGetsOneNote(t *testing.T) {
+func TestChangedToolchainIsOneGap(t *testing.T) {
 	for _, c := range []struct {
 		mod, work [2]string
 		want      string
@@ -418,13 +409,16 @@ func TestChangedToolchainGetsOneNote(t *testing.T) {
 		{mod: [2]string{"go 1.23\ntoolchain go1.24.1", "go 1.25.0"},
 			want: "the requested Go changed from go1.24.1 to go1.25.0"},
 		{mod: [2]string{"go 1.9\ntoolchain default", "go 1.24\ntoolchain default"}, want: "from go1.9 to go1.24"},
-		{work: [2]string{"", "go 1.24"}},
+		{mod: [2]string{"go 1.24", "go 1.24.0"}},
+		{mod: [2]string{"go 1.2", "go 1.20"}, want: "from go1.2 to go1.20"},
+		{mod: [2]string{"go 1.24", "go 1.24"}, work: [2]string{"", "go 1.24"}},
+		{mod: [2]string{"go 1.24", "go 1.24"}, work: [2]string{"", "go 1.25"}, want: "from go1.24 to go1.25"},
+		{mod: [2]string{"go 1.24", "go 1.24"}, work: [2]string{"go 1.25", ""}, want: "from go1.25 to go1.24"},
 		{work: [2]string{"", "go 1.24\ntoolchain go1.24.1"}, want: "from none to go1.24.1"},
 		{work: [2]string{"go 1.24", "go 1.25"}, want: "the go line changed from go1.24 to go1.25"},
 		{mod: [2]string{"go 1.23", "go 1.25"}, work: [2]string{"go 1.24", "go 1.25"}, want: "from go1.24 to go1.25"},
 	} {
-		var notes []string
-		s := &Sides{Config: Config{Note: func(text string) { notes = append(notes, text) }}}
+		s := &Sides{Gaps: map[GapName][]string{}}
 		for side := range s.Trees {
 			dir, tree := t.TempDir(), new(Tree)
 			repotest.Files{"go.mod": c.mod[side], "go.work": c.work[side]}.Write(t, dir)
@@ -432,6 +426,7 @@ func TestChangedToolchainGetsOneNote(t *testing.T) {
 			s.Trees[side] = tree
 		}
 		s.compareToolchains()
+		notes := s.Gaps[toolchainGap]
 		if len(notes) != min(1, len(c.want)) || !strings.Contains(strings.Join(notes, ""), c.want) {
 			t.Errorf("%+v: got %q", c, notes)
 		}

@@ -26,6 +26,7 @@ type sourceFacts struct {
 	dir        string
 
 	startsProcesses bool // it depends on os/exec, or mentions a function of os or syscall that starts one
+	access          FileAccess
 	listsTypes      bool // it mentions a function of the runtime that finds types by name
 }
 
@@ -47,13 +48,7 @@ func (s *Sides) inspectSources(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		t.folders, t.listed = map[string]string{}, map[string]*listedPackage{}
-		for _, p := range listed {
-			if !p.Standard {
-				t.folders[plain(p.ImportPath)] = p.Dir
-			}
-			t.listed[p.ImportPath], p.facts = p, t.sourceFacts(p)
-		}
+		t.inspectListed(listed)
 		if err := t.trackIncludes(listed); err != nil {
 			return err
 		}
@@ -62,8 +57,15 @@ func (s *Sides) inspectSources(ctx context.Context) error {
 				p.Linked = map[string]bool{}
 			}
 			linked := t.linkedInto(p.Sides[side].Path)
+			harness := s.harnessOf(t, p.Sides[side].Path)
+			if len(t.Wrapper()) > 0 && !s.ReadsNoFiles {
+				p.Access = HiddenAccess
+			}
 			for _, path := range slices.Sorted(maps.Keys(linked)) {
 				facts := linked[path].facts
+				if !harness[path] && !s.ReadsNoFiles {
+					p.Access = max(p.Access, facts.access)
+				}
 				s.applyFacts(p, facts)
 				p.sources[side] += facts.checksum
 				p.Linked[t.InRepository(facts.dir)] = true
@@ -71,6 +73,18 @@ func (s *Sides) inspectSources(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// inspectListed keeps the packages, and sets their facts.
+func (t *Tree) inspectListed(listed []*listedPackage) {
+	t.folders, t.listed = map[string]string{}, map[string]*listedPackage{}
+	for _, p := range listed {
+		if !p.Standard {
+			t.folders[plain(p.ImportPath)] = p.Dir
+		}
+		t.listed[p.ImportPath], p.facts = p, t.sourceFacts(p)
+	}
+	t.inspectAccess(listed)
 }
 
 func (s *Sides) applyFacts(p *Pair, f sourceFacts) {

@@ -19,6 +19,7 @@ import (
 
 	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/foreign"
 	"xidlab/internal/gotool"
 )
 
@@ -39,6 +40,8 @@ type Tree struct {
 	overlay      map[string]string // the replacements of -overlay, by absolute path
 	overlayFlags gotool.Flags      // override the -overlay in flags, after addFiles
 	fixedLayout  bool              // the linker has no -randlayout
+	listCompiles bool              // go list -export runs the compiler, as it does before Go 1.28
+	args         []string          // of the test binaries
 	aligned      bool              // the linker has -funcalign
 	folders      map[string]string // of the linked packages outside the standard library, by import path
 
@@ -67,6 +70,7 @@ func (t *Tree) readGoEnv(ctx context.Context) error {
 	if release == "" || version.IsValid(release) && version.Compare(release, "go1.20") < 0 {
 		return &host.Error{Err: fmt.Errorf("%s is too old for the gate: put Go 1.20 or later first in PATH", cmp.Or(release, "this go"))}
 	}
+	t.listCompiles = version.IsValid(release) && version.Compare(release, "go1.28") < 0
 	t.flags, t.cgoSettings = gotool.ParseFlags(t.goEnv.GOFLAGS), nil
 	for _, name := range cgo {
 		t.cgoSettings = append(t.cgoSettings, name+"="+values[name])
@@ -78,10 +82,11 @@ func (t *Tree) readGoEnv(ctx context.Context) error {
 // -funcalign is the newer one.
 func (t *Tree) probeLinker(ctx context.Context) error {
 	_, err := t.goTool(ctx, "tool", "link", "-randlayout=1", alignFunctions, "-V")
-	if t.aligned = err == nil; t.aligned || !strings.Contains(err.Error(), "not defined: -") {
+	t.aligned = err == nil
+	if !foreign.Of(err).Contains("not defined: -") {
 		return err
 	}
-	t.fixedLayout = strings.Contains(err.Error(), "not defined: -randlayout")
+	t.fixedLayout = foreign.Of(err).Contains("not defined: -randlayout")
 	return nil
 }
 
@@ -123,40 +128,52 @@ func toolchain(version string) string {
 func (t *Tree) goCommand(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Env = t.dir, t.buildEnviron(t.usersEnviron())
-	host.Detach(cmd)
 	return cmd
 }
 
 // goTool runs the go tool in the tree and returns what it says.
 func (t *Tree) goTool(ctx context.Context, args ...string) (string, error) {
 	cmd := t.goCommand(ctx, args...)
-	var out, log bytes.Buffer
+	var out bytes.Buffer
+	var log foreign.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &log
-	if err := cmd.Run(); err != nil {
+	if err := host.Run(cmd); err != nil {
 		if ctx.Err() != nil {
 			return "", ctx.Err()
 		}
 		if errors.Is(err, exec.ErrNotFound) {
 			return "", err
 		}
-		return "", t.failure(log.String(), err)
+		if log.Text().Empty() {
+			return "", t.unbuilt(err)
+		}
+		return "", t.failure(log.Text())
 	}
 	return strings.TrimSpace(out.String()), nil
 }
 
-// failure turns the go tool's log into a one-line error.
-func (t *Tree) failure(log string, err error) error {
-	if line := gotool.Refusal(log); line != "" {
-		return &host.Error{Err: fmt.Errorf("cannot build %s here: %s", t.Name, line)}
+// failure returns the error of a go command that has printed its reason.
+func (t *Tree) failure(printed foreign.Text) error {
+	failure := &foreign.Error{Heading: "the go command in " + t.Name + " printed", Printed: printed}
+	if why := gotool.Refusal(printed); why != "" {
+		failure.Err = &host.Error{Err: fmt.Errorf("cannot build %s here: %s", t.Name, why)}
+		return failure
 	}
-	why, hint := gotool.Complaint(log, err), t.Hint
-	if hint == "" && t.checkout != nil && (missingPackage.MatchString(why) || missingCode.MatchString(why) || strings.Contains(why, "inconsistent vendoring")) {
+	hint := t.Hint
+	lacksFiles := printed.Matches(missingPackage) || printed.Matches(missingCode) || printed.Contains("inconsistent vendoring")
+	if hint == "" && t.checkout != nil && lacksFiles {
 		hint = "; if it needs generated or git-ignored files, create them with -setup COMMAND"
 	}
-	if strings.Contains(why, "does not contain modules listed in go.work") {
+	if printed.Contains("does not contain modules listed in go.work") {
 		hint = "; at the root of a workspace, name its modules: -pkg " + t.workspacePatterns()
 	}
-	return fmt.Errorf("%s does not build: %s%s", t.Name, why, hint)
+	failure.Err = fmt.Errorf("%s does not build: the log has the go command's errors%s", t.Name, hint)
+	return failure
+}
+
+// unbuilt returns the error of a build whose cause the gate has found itself.
+func (t *Tree) unbuilt(cause error) error {
+	return fmt.Errorf("%s does not build: %w%s", t.Name, cause, t.Hint)
 }
 
 // workspacePatterns returns a value of -pkg for all modules of the workspace.

@@ -8,9 +8,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/mod/modfile"
 
@@ -25,9 +25,9 @@ type Base struct {
 	Work    string   // the top of the working tree, as the go command spells it
 	Dir     string   // the clone's counterpart of the folder in which the gate runs
 	Scratch string   // an empty folder outside both trees, which Remove removes too
-	Changed []string // the tracked files in which the working tree differs, and its untracked Go files
+	Changed []string // the tracked files in which the working tree differs, and its untracked Go files and modules
 	GoMods  []string // the clone's go.mod files
-	Omitted []string // notes on submodules that could not be checked out
+	Omitted []error  // why some submodules could not be checked out
 	Notes   []string // other ways in which the clone is unlike the working tree
 
 	// Settings are variables from go env -w. The caller sets them, to have their paths relocated.
@@ -64,7 +64,7 @@ func (r *Repo) CheckOut(ctx context.Context, dir, commit string, same []string) 
 	}
 	if err == nil {
 		var added []string
-		added, err = r.files(ctx, "ls-files", "-z", "--others", "--exclude-standard", "*.go")
+		added, err = r.files(ctx, "ls-files", "-z", "--others", "--exclude-standard", "*.go", "*/go.mod")
 		c.Changed = append(c.Changed, added...)
 	}
 	if err != nil {
@@ -97,7 +97,7 @@ func (c *Base) completeRepository(ctx context.Context, folder string, gitDirs []
 			err = c.addSubmodule(ctx, submodule{parent: folder, path: name, commit: strings.Fields(info)[1]}, gitDirs)
 		case strings.HasPrefix(info, "120000 "):
 			err = c.relocateLink(filepath.Join(c.Top, at))
-		case filepath.Base(name) == "go.mod" && !strings.Contains("/"+name, "/testdata/"):
+		case isModuleFile(name):
 			c.GoMods = append(c.GoMods, filepath.Join(c.Top, at))
 			if a, b := modulePath(filepath.Join(c.Top, at)), modulePath(filepath.Join(c.Work, at)); a != "" && b != "" {
 				c.modulePaths = append(c.modulePaths, [2]string{a, b})
@@ -110,22 +110,39 @@ func (c *Base) completeRepository(ctx context.Context, folder string, gitDirs []
 	return nil
 }
 
-var notData = regexp.MustCompile(`(^|/)(\.|go\.(mod|sum|work)$|node_modules/)|\.(go|md)$`)
-
-// MayBeData reports whether a benchmark is likely to read a file of that slash-separated name. It is
-// false for Go sources, documents, hidden files and the dependencies of other tools, except in testdata.
-func MayBeData(name string) bool {
-	return !notData.MatchString(name) || strings.Contains("/"+name, "/testdata/") && !strings.HasPrefix(name, ".")
+// Modules returns the folders of the modules that the base has or the change adds, relative to the top.
+func (c *Base) Modules() (folders []string) {
+	for _, file := range c.GoMods {
+		folder, _ := host.Below(c.Top, filepath.Dir(file))
+		folders = append(folders, folder)
+	}
+	for _, name := range c.Changed {
+		if isModuleFile(name) {
+			folders = append(folders, filepath.Dir(name))
+		}
+	}
+	slices.Sort(folders)
+	return slices.Compact(folders)
 }
 
-// ChangedData returns the changed and untracked files that may be data. It leaves out what a CI job
-// adds: nested repositories, profiles, and untracked files in the gate's own folder, such as its log.
-func (c *Base) ChangedData(ctx context.Context) ([]string, error) {
-	untracked, err := c.Repo.files(ctx, "ls-files", "-z", "--others", "--exclude-standard")
-	untracked = slices.DeleteFunc(untracked, func(name string) bool {
-		return strings.HasSuffix(name, "/") || filepath.Ext(name) == ".pprof" || filepath.Dir(name) == filepath.Clean(c.Repo.at)
-	})
-	return slices.DeleteFunc(slices.Concat(c.Changed, untracked), func(name string) bool { return !MayBeData(name) }), err
+func isModuleFile(name string) bool {
+	return filepath.Base(name) == "go.mod" && !strings.Contains("/"+name, "/testdata/")
+}
+
+// Untracked describes each file in the working tree that git does not track, ignored or not. It has only the name of a
+// file that was written since began, such as the gate's own log.
+func (c *Base) Untracked(ctx context.Context, began time.Time) (string, error) {
+	const tick = 50 * time.Millisecond // the clock of a file system is coarse
+	names, err := c.Repo.files(ctx, "ls-files", "-z", "--others")
+	var list strings.Builder
+	for _, name := range names {
+		fmt.Fprintln(&list, name)
+		info, err := os.Stat(filepath.Join(c.Repo.Top, name))
+		if err == nil && info.ModTime().Before(began.Add(-tick)) {
+			fmt.Fprintln(&list, info.Size(), info.ModTime().UnixNano())
+		}
+	}
+	return list.String(), err
 }
 
 // LacksModule reports whether dir is a folder of the base with no module above or below it.

@@ -154,9 +154,10 @@ func TestEnviron(t *testing.T) {
 		{"IGNORED", "$W/out", "$W/out", "$B/out", true},
 		{"SPACES", "$W/my out", "$W/my out", "$B/my out", true},
 		{"PARTLY_IGNORED", "$W/c", "$W/c", "$B/c", true},
-		{"AND_CHANGED", "$W/d", "$B/d", "$B/d", true},
-		{"AND_GENERATED", "$W/e", "$B/e", "$B/e", true},
+		{"AND_CHANGED", "$W/d", "$B/d", "$B/d", false},
+		{"AND_GENERATED", "$W/e", "$B/e", "$B/e", false},
 		{"GOMODCACHE", "$W/a", "$W/a", "$W/a", false},
+		{"PATH", "$W/e", "$B/e:$W/e", "$B/e:$W/e", true},
 		{"PATH", "$W/later:/bin", "$B/later:$W/later:/bin", "$B/later:$W/later:/bin", false},
 	} {
 		expand := strings.NewReplacer("$W", dir, "$B", base.Top, ":", string(filepath.ListSeparator)).Replace
@@ -257,7 +258,8 @@ func TestCheckoutFailures(t *testing.T) {
 	_, dir := repotest.Files{"repo/p_test.go": "package p\n", "repo/.gitattributes": "*.go filter=x\n"}.Committed(t)
 	repotest.Files{".git/hooks/post-checkout": "#!/bin/sh\necho checking; echo licence expired; exit 1"}.Write(t, dir)
 	_, err := checkOut(t, dir)
-	repotest.WantErrorLine(t, err, "post-checkout hook failed: .*licence expired; .*"+withoutHooks)
+	repotest.WantErrorLine(t, err, "post-checkout hook failed: .*the log has its output; .*"+withoutHooks)
+	repotest.WantPrinted(t, err, "checking\nlicence expired")
 	for setting := range strings.FieldsSeq(withoutHooks) {
 		name, value, _ := strings.Cut(setting, "=")
 		t.Setenv(name, value)
@@ -268,5 +270,6 @@ func TestCheckoutFailures(t *testing.T) {
 		repotest.Git(t, dir, "config", "filter.x."+key, value)
 	}
 	_, err = checkOut(t, dir)
-	repotest.WantErrorLine(t, err, "^cannot check the base out: git worktree: over quota")
+	repotest.WantErrorLine(t, err, "^cannot check the base out: git worktree: .*the log has its output")
+	repotest.WantPrinted(t, err, "over quota")
 }

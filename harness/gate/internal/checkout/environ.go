@@ -64,11 +64,12 @@ func (c *Base) environ(relocate, relocateFolder func(string) string) (env []stri
 	return env
 }
 
-// ShareIgnored returns the names of the variables with a path to git-ignored files that the base lacks.
+// ShareIgnored returns the names of the variables that lead both sides to git-ignored files which the base lacks.
 // Such a path keeps leading to the working tree, unless a tracked file below it has changed or
 // the base has other ignored files there. The top of the working tree always leads to the base.
-func (c *Base) ShareIgnored(ctx context.Context) (variables []string, err error) {
-	for _, variable := range c.variables() {
+// The further settings have the form of variables, and are treated like them.
+func (c *Base) ShareIgnored(ctx context.Context, further ...string) (variables []string, err error) {
+	for _, variable := range append(c.variables(), further...) {
 		name, value, _ := strings.Cut(variable, "=")
 		c.replacePaths(value, func(at string) bool {
 			below := func(file string) bool {
@@ -80,9 +81,13 @@ func (c *Base) ShareIgnored(ctx context.Context) (variables []string, err error)
 			}
 			var ignored []string
 			if ignored, err = c.Ignored(ctx); slices.ContainsFunc(ignored, below) {
-				variables = append(variables, name)
-				if !slices.ContainsFunc(c.Changed, below) && !slices.ContainsFunc(c.created, below) {
+				shared := !slices.ContainsFunc(c.Changed, below) && !slices.ContainsFunc(c.created, below)
+				if shared {
 					c.shared = append(c.shared, at)
+				}
+				// PATH has the folders of both trees.
+				if shared || !host.Exists(filepath.Join(c.Top, at)) || strings.EqualFold(name, "PATH") {
+					variables = append(variables, name)
 				}
 			}
 			return false

@@ -2,7 +2,6 @@ package checkout
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,7 +11,7 @@ import (
 	"strings"
 
 	"xidlab/harness/gate/internal/host"
-	"xidlab/internal/gotool"
+	"xidlab/internal/foreign"
 )
 
 // git runs git in the folder and returns what it says, without the last newline.
@@ -41,14 +40,24 @@ func runGit(ctx context.Context, dir string, env, args []string) (string, error)
 	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", dir}, args...)...)
 	cmd.Env = append(env, "GIT_OPTIONAL_LOCKS=0") // git status leaves the user's indexes alone
 	cmd.WaitDelay = host.PipeDelay
-	var out, log bytes.Buffer
+	var out bytes.Buffer
+	var log foreign.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &log
-	host.Detach(cmd)
-	if err := cmd.Run(); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
+	if err := host.Run(cmd); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
 		if ctx.Err() != nil {
 			return "", ctx.Err()
 		}
-		return "", fmt.Errorf("git %s: %s", args[0], cmp.Or(gotool.FailureLine(log.String()), err.Error()))
+		err = fmt.Errorf("git %s: %w", args[0], err)
+		if !log.Text().Empty() {
+			err = fmt.Errorf("%w, and the log has its output", err)
+		}
+		return "", &foreign.Error{Err: err, Heading: "git " + args[0] + " printed", Printed: log.Text()}
 	}
 	return strings.TrimSuffix(out.String(), "\n"), nil
+}
+
+// saidNo reports whether git has answered a question with its exit code alone, as opposed to failing.
+func saidNo(err error) bool {
+	_, exited := errors.AsType[*exec.ExitError](err)
+	return exited && foreign.Of(err).Empty()
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/foreign"
 )
 
 // A Repo is the user's repository, whose working tree is judged.
@@ -26,8 +27,8 @@ func Find(ctx context.Context, dir string) (*Repo, error) {
 		return nil, &host.Error{Err: errors.New("git is needed to check out the base, but was not found: install it")}
 	}
 	top, err := git(ctx, dir, "rev-parse", "--show-toplevel")
-	if err != nil && strings.Contains(err.Error(), "dubious ownership") {
-		return nil, fmt.Errorf("%w; if you trust it, add it to git's safe.directory", err)
+	if foreign.Of(err).Contains("dubious ownership") {
+		return nil, fmt.Errorf("another user owns the repository (%w); if you trust it, add it to git's safe.directory", err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s is not in a git repository, so there is no base to compare with: %w", dir, err)
@@ -50,7 +51,7 @@ func Find(ctx context.Context, dir string) (*Repo, error) {
 // MergeBase returns the commit where HEAD and ref part.
 func (r *Repo) MergeBase(ctx context.Context, ref string) (string, error) {
 	if _, err := git(ctx, r.Top, "rev-parse", "--verify", "--quiet", "--end-of-options", ref+"^{commit}"); err != nil {
-		if !strings.Contains(err.Error(), ": exit status ") { // git gave a reason
+		if !saidNo(err) {
 			return "", fmt.Errorf("cannot read the commit %q: %w", ref, err)
 		}
 		hint := ""
@@ -60,7 +61,7 @@ func (r *Repo) MergeBase(ctx context.Context, ref string) (string, error) {
 		return "", fmt.Errorf("there is no commit %q: git branch -a lists the branches%s", ref, hint)
 	}
 	commit, err := git(ctx, r.Top, "merge-base", ref, "HEAD")
-	if err != nil && !strings.HasSuffix(err.Error(), "exit status 1") { // git gave a reason
+	if err != nil && !saidNo(err) {
 		return "", fmt.Errorf("cannot find the merge base of %s and HEAD: %w", ref, err)
 	}
 	if err != nil {

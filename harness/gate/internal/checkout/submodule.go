@@ -55,7 +55,7 @@ func (c *Base) addSubmodule(ctx context.Context, s submodule, parentGitDirs []st
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case !host.Exists(own): // the change removed it, and the base may build without it
-		c.Omitted = append(c.Omitted, fmt.Sprintf("the base lacks its submodule %s (%v); run git submodule update --init once at the base commit", at, err))
+		c.Omitted = append(c.Omitted, fmt.Errorf("the base lacks its submodule %s (%w); run git submodule update --init once at the base commit", at, err))
 		return nil
 	}
 	return fmt.Errorf("submodule %s: %w; fetch its commit %s into your clone of it (actions/checkout: submodules: recursive, fetch-depth: 0)", at, err, s.commit)

@@ -60,7 +60,7 @@ func TestSubmodules(t *testing.T) {
 	check("removed")
 
 	move(filepath.Join(dir, ".git/modules"), filepath.Join(root, "modules"))
-	if notes := mustCheckOut(t, dir).Omitted; len(notes) != 1 || !strings.Contains(notes[0], "the base lacks its submodule sub") {
+	if notes := mustCheckOut(t, dir).Omitted; len(notes) != 1 || !strings.Contains(notes[0].Error(), "the base lacks its submodule sub") {
 		t.Errorf("a submodule without a clone: %q", notes)
 	}
 	if err := os.Mkdir(filepath.Join(dir, "sub"), 0o777); err != nil {

@@ -23,7 +23,7 @@ func (r *Result) WriteAnnotations(w io.Writer) error {
 		if file, line := o.position(); file != "" {
 			properties += fmt.Sprintf(",file=%s,line=%d", escape(file, true), line)
 		}
-		if !slices.ContainsFunc(of, func(x outcome) bool { return x.Package != o.Package }) {
+		if o.gap == "" && !slices.ContainsFunc(of, func(x outcome) bool { return x.Package != o.Package }) {
 			message += " (in " + o.Package + ")"
 		}
 		return properties + "::" + escape(strings.Join(append([]string{message}, more...), "\n"), false)

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/internal/foreign"
 	"xidlab/internal/pin"
 	"xidlab/internal/test/repotest"
 	"xidlab/internal/test/testfile"
@@ -114,7 +115,7 @@ const seeLog, crashed = ", and the log has its output", "it ended with exit stat
 // logOf collects what the gate passes on of the benchmarks' own output.
 func logOf(o *Options) *strings.Builder {
 	log := new(strings.Builder)
-	o.OnOutput = func(lines string) { log.WriteString(lines) }
+	o.Log = foreign.NewLog(log)
 	return log
 }
 
@@ -220,7 +221,13 @@ func TestBrokenPackage(t *testing.T) {
 	testfile.Write(t, filepath.Join(o.Dir, "other/o_test.go"), "package other\nimport \"testing\"\nfunc BenchmarkOther(*testing.B) { missing() }\n")
 	testfile.Write(t, filepath.Join(o.Dir, "unit/u_test.go"), "package unit\nfunc init() { panic(\"has no benchmarks\") }\n")
 	repotest.Commit(t, o.Dir)
-	wantOutcomes(t, judge(t, o), Error, map[string]string{"Healthy": "PASS", "Other": "ERROR: the working tree does not build: .*undefined: missing"})
+	log := logOf(&o)
+	r := judge(t, o)
+	wantOutcomes(t, r, Error, map[string]string{"Healthy": "PASS", "Other": "ERROR: the working tree does not build: the log has"})
+	testtext.Matches(t, log.String(), `^the go command in the working tree printed:\n(\| .*\n)*\| .*undefined: missing\n`)
+	if reports := printed(t, r) + reportText(t, r.WriteJSON); strings.Contains(reports, "undefined") {
+		t.Errorf("a report quotes the compiler:\n%s", reports)
+	}
 }
 
 func TestFirstBenchmark(t *testing.T) {

@@ -64,7 +64,6 @@ func TestIdentity(t *testing.T) {
 	testsize.Compiles(t)
 	fixed := testFile("func BenchmarkX(b *testing.B) { takes(b, 1000) }")
 	o := change(t, map[string]string{
-		"go.mod":           "module m\ngo 1.24\ntoolchain go1.24.«0|1»\n",
 		"README.md":        "«four|seven»",
 		"same/p_test.go":   fixed,
 		"paths/p_test.go":  fixed,
@@ -74,18 +73,15 @@ func TestIdentity(t *testing.T) {
 		"embed/p.go":       "package p\nimport _ \"embed\"\n//go:embed x.md\nvar x string",
 		"embed/p_test.go":  testFile("func BenchmarkX(b *testing.B) { takes(b, 1000*len(x)) }"),
 		"linked/p_test.go": fixed, "linked/testdata": "-> ../pages", "pages/x.md": "«a|b»",
-		"size": "a",
 	})
 	testtext.Matches(t, printed(t, judge(t, o)),
 		`same.X +PASS +1000 +1000 +identical`, `paths.X +PASS +1000 +1000 +identical`,
 		`linked.X +PASS .* 7 `, `embed.X +PASS .* 7 `,
-		`init.X +FAIL .*measured in full: its binaries are equal, but its first samples did not agree`,
-		`the toolchain line changed from go1.24.0 to go1.24.1`)
+		`init.X +FAIL`, `they can open a file.*: see init.init\n`)
 	o.Targets[0].Packages, o.Setup = []string{"./same"}, "true"
 	testtext.Matches(t, printed(t, judge(t, o)), `X +PASS .* 7 `, `measured in full, because -setup`)
-	o.Setup = ""
-	testfile.Write(t, filepath.Join(o.Dir, "size"), "bb")
-	testtext.Matches(t, printed(t, judge(t, o)), `X +PASS .* 7 `, `they may read a changed file: size`)
+	o.Targets[0].Packages, o.Setup, o.ReadsNoFiles = []string{"./init"}, "", true // the look finds that this is false
+	testtext.Matches(t, printed(t, judge(t, o)), `X +FAIL .*measured in full: its binaries are equal, but its first samples did not agree`)
 }
 
 func TestSteadyStateOfProcesses(t *testing.T) {
@@ -109,7 +105,6 @@ func BenchmarkDatabase(b *testing.B) { if testing.Short() { b.Skip() }; b.Fail()
 func BenchmarkAlloc(b *testing.B) { for range b.N { Grow() }; takes(b, 1000); b.ReportMetric(float64(len(sink)), "B/op") }`),
 	})
 	o.Long, o.ContentionCPUs, o.Accept = 30*time.Millisecond, 2, []string{"Periodic", "m.BenchmarkQueries", "Crash", "All"}
-	o.TestArgs = []string{"-test.outputdir=" + o.Dir + "/"}
 	e, s := mustMeasure(t, o)
 	r := e.Result(s)
 	if err := errors.Join(e.Explain(t.Context(), s, r, ""), e.Close(false)); err != nil {
@@ -119,7 +114,7 @@ func BenchmarkAlloc(b *testing.B) { for range b.N { Grow() }; takes(b, 1000); b.
 		`Periodic +accepted +1000 +1500 .*FAIL: long samples decide`, `Once +PASS .*long samples decide.*\)\n`,
 		`Limited +PASS .*short samples only: a long one fails on the base .*status 1, and the log.*\)\n`, `Crash +ERROR .*exit status 2`,
 		`Queries +accepted .*FAIL: worse: 1 → 2 q\n`, `Input +PASS .*8 → 4 MB/s; the benchmark's source changed \(p_test.go\)\n`,
-		`Goroutine/sub-2 +PASS`, `Database +skipped`, `1 with short samples only`, `both sides read`, `ignores -benchtime=5s`, `-accept All has no effect`,
+		`Goroutine/sub-2 +PASS`, `Database +skipped`, `1 with short samples only`, `ignores -benchtime=5s`, `-accept All has no effect`,
 		`m.Grow: 6\d.\d+ → 6\d\d B/op \(p.go:4\)`, `::error title=FAIL%3A Alloc,file=p.go,line=4::`,
 		`title=ERROR%3A Crash,file=p_test.go,line=8::`)
 	if kept, _ := filepath.Glob(filepath.Join(o.Dir, ".git/*/Alloc-*.mem.pprof")); len(kept) != 2 {

@@ -39,7 +39,8 @@ func (e *Experiment) Result(s *State) *Result {
 			r.Repaired = append(r.Repaired, b)
 		}
 	}
-	e.accept(r.Benchmarks)
+	r.Gaps = e.gaps()
+	e.accept(r.Benchmarks, r.Gaps)
 	e.noteUnjudged(r.Benchmarks)
 	e.noteRuledOut(s, r.Benchmarks[:reached])
 	switch r.Verdict = Overall(r.Benchmarks); {
@@ -52,6 +53,9 @@ func (e *Experiment) Result(s *State) *Result {
 	case slices.ContainsFunc(e.Removed, func(b Benchmark) bool { return e.candidate(b).has(works) }):
 		r.Verdict = Inconclusive
 		e.note("benchmarks were removed and none was compared, so no slowdown is ruled out; move or rename benchmarks in a change of its own")
+	}
+	if r.Verdict == Pass && slices.ContainsFunc(r.Gaps, func(g Gap) bool { return !g.Accepted }) {
+		r.Verdict = Inconclusive
 	}
 	r.Notes = slices.Clone(e.Notes)
 	return r
@@ -80,13 +84,14 @@ func (e *Experiment) report(b *Subject) Report {
 	return r
 }
 
-// nested returns a report on each selected benchmark of a changed module that the patterns do not reach.
+// nested returns a report on each selected benchmark of a module that the patterns do not reach, and that the
+// change may affect.
 func (e *Experiment) nested() (reports []Report) {
 	for _, dir := range slices.Sorted(maps.Keys(e.sides.Unreached)) {
 		functions, _ := benchsource.Selected(e.sides.Unreached[dir], e.Targets[0].Bench, e.Skip) // Open has checked them
 		for _, name := range functions {
 			reports = append(reports, Report{Benchmark: Benchmark{Package: dir, Bench: name, CPUs: 1}, Verdict: Inconclusive,
-				Reason: "-pkg misses this changed module: run the gate in it, and add -accept " + dir + " here"})
+				Reason: "-pkg misses this module, which the change may affect: run the gate in it, and add -accept " + dir + " here"})
 		}
 	}
 	return reports
@@ -131,9 +136,9 @@ func (e *Experiment) allSkip() bool {
 }
 
 // accept applies [Options.Accept].
-func (e *Experiment) accept(reports []Report) {
+func (e *Experiment) accept(reports []Report, gaps []Gap) {
 	for _, name := range e.Accept {
-		used := false
+		used := slices.ContainsFunc(gaps, func(g Gap) bool { return g.Name == name })
 		for i := range reports {
 			if r := &reports[i]; r.named(name) && (r.Verdict == Fail || r.Verdict == Inconclusive) {
 				r.Accepted, used = true, true

@@ -72,6 +72,7 @@ func TestChangedNestedModule(t *testing.T) {
 	o := change(t, map[string]string{
 		"p_test.go": testFile("func BenchmarkRoot(b *testing.B) { takes(b, 1000) }\nfunc BenchmarkSkips(b *testing.B) { b.Skip() }"),
 		"db/go.mod": "module m/db", "db/p_test.go": bench, "db/inner/p.go": "package p // «a|b»",
+		"db/p.go":    "package p\nimport _ \"m/db/inner\"",
 		"db2/go.mod": "module m/db2", "db2/p_test.go": testFile("func BenchmarkOther(*testing.B) {}"), "db2/README.md": "«a|b»",
 	})
 	const gap = "INCONCLUSIVE: .* -accept ./db here"

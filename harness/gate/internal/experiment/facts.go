@@ -3,6 +3,7 @@ package experiment
 import (
 	"xidlab/harness/gate/internal/benchout"
 	"xidlab/harness/gate/internal/benchsource"
+	"xidlab/harness/gate/internal/build"
 	"xidlab/harness/gate/internal/reach"
 	"xidlab/internal/format"
 )
@@ -10,9 +11,9 @@ import (
 // packageFacts is what the binaries and the listing showed about a package.
 type packageFacts struct {
 	units     benchout.Units
-	identical bool          // its binaries and testdata are equal
-	mayRun    bool          // it is identical, but may run a changed program as a process
-	change    *reach.Change // between its binaries; nil if they were not compared
+	identical bool             // its binaries and testdata are equal
+	access    build.FileAccess // of its test binaries
+	change    *reach.Change    // between its binaries; nil if they were not compared
 }
 
 func (e *Experiment) facts(pkg string) *packageFacts {

@@ -3,10 +3,10 @@ package experiment
 import (
 	"cmp"
 	"context"
-	"path"
 	"slices"
 
-	"xidlab/internal/format"
+	"xidlab/harness/gate/internal/build"
+	"xidlab/harness/gate/internal/reach"
 )
 
 // An exposure says how the change can affect a benchmark. Benchmarks with a direct one are measured first.
@@ -20,42 +20,51 @@ const (
 
 const inFull = "benchmarks with unchanged code are measured in full, because "
 
-// markIdentical finds the packages whose binaries are equal, and whether the sides' data may differ.
+// markIdentical finds the packages whose binaries are equal.
 func (e *Experiment) markIdentical(ctx context.Context) error {
-	if !e.Identity || e.Base == "" {
+	if e.Base == "" {
 		return nil
 	}
-	switch data, err := e.base.ChangedData(ctx); {
-	case err != nil:
-		return err
-	case e.Setup != "":
-		e.unequalData = "-setup may give the sides different data"
-	case len(data) > 0 && !e.ReadsNoFiles:
-		e.unequalData = "they may read a changed file: " + format.First(data, 3)
-	}
-	sources := e.Dirty > 0 || slices.ContainsFunc(e.base.Changed, func(f string) bool { return path.Ext(f) != ".md" })
 	for _, p := range e.sides.Pairs {
+		e.facts(p.Path).access = p.Access
+		if !e.Identity {
+			continue
+		}
 		identical, err := e.sides.Equal(ctx, p, e.First[0])
 		if err != nil {
 			return err
 		}
 		e.facts(p.Path).identical = identical
-		e.facts(p.Path).mayRun = identical && p.Starts && sources && !e.ReadsNoFiles && e.unequalData == ""
 	}
 	return nil
 }
 
-// markUnreached compares the symbols of each package that differs or may run a changed program. That takes a second
-// compilation. If the data may differ, it only orders the benchmarks, so it is left out if the budget is ample.
+// inFullBecause returns why no benchmark of a package can pass as unchanged, or "".
+func (e *Experiment) inFullBecause(pkg string) string {
+	switch {
+	case e.Setup != "":
+		return "-setup may give the sides different data"
+	case e.facts(pkg).access == build.HiddenAccess:
+		return "code that the gate cannot read may open a file: C, the command of -exec, or a new standard package"
+	}
+	return ""
+}
+
+// markUnreached compares the symbols of each package that differs or can open a file. That takes a second compilation.
+// If all benchmarks of the package are measured anyway, it only orders them, so it is left out if the budget is ample.
 func (e *Experiment) markUnreached(ctx context.Context) error {
-	if !e.Identity || e.Base == "" || e.unequalData != "" && e.affordable(2*e.listedRound()) {
+	if !e.Identity || e.Base == "" {
 		return nil
 	}
+	ample := e.affordable(2 * e.listedRound())
 	var pairs []string
 	for _, g := range e.groups {
 		pkg, f := g.pkg.Path, e.facts(g.pkg.Path)
-		if (e.Reach && !f.identical || f.mayRun) && slices.ContainsFunc(g.candidates, (*candidate).compared) &&
-			!slices.Contains(pairs, pkg) {
+		useful := e.Reach && !f.identical || f.identical && f.access == build.VisibleAccess
+		if e.inFullBecause(pkg) != "" && (ample || f.identical) {
+			useful = false
+		}
+		if useful && slices.ContainsFunc(g.candidates, (*candidate).compared) && !slices.Contains(pairs, pkg) {
 			pairs = append(pairs, pkg)
 		}
 	}
@@ -71,19 +80,27 @@ func (e *Experiment) markUnreached(ctx context.Context) error {
 
 // excuse sets the exposure of a group's candidates.
 func (e *Experiment) excuse(g *group) {
-	f := e.facts(g.pkg.Path)
+	f, obstacle := e.facts(g.pkg.Path), e.inFullBecause(g.pkg.Path)
 	for _, c := range g.candidates {
-		itself, initialization := !f.identical || f.mayRun, false
+		itself, initialization, opener := !f.identical, false, reach.Opener{}
+		c.opensFiles = f.access != build.NoAccess
 		if f.change != nil {
 			itself, initialization = f.change.Reaches(function(c.Bench), e.uncalled(c.Benchmark))
 		}
-		switch c.exposure = indirect; {
+		if f.change != nil && f.access == build.VisibleAccess {
+			opener = f.change.Opener(function(c.Bench))
+			c.opensFiles = opener.Function != ""
+		}
+		c.exposure = indirect
+		switch {
 		case itself:
 			c.exposure = direct
-		case e.unequalData != "":
-			e.note(inFull + e.unequalData)
+		case obstacle != "":
+			e.note(inFull + obstacle)
 		case initialization:
 			e.note(inFull + "an initializer or TestMain reaches the change or can start a process")
+		case c.opensFiles:
+			c.opener = opener
 		default:
 			c.exposure = unaffected
 		}
@@ -103,7 +120,7 @@ const (
 )
 
 // identicalPair returns the median pair of an unaffected benchmark's look, or nil if the look contradicts the equal
-// code. The benchmark may read a file that does not count as data.
+// code. An earlier benchmark may have prepared its data.
 func (e *Experiment) identicalPair(c *candidate) *[2]Slice {
 	if c.look.failed || e.looksWorse(c.Benchmark, nil) >= clearlyWorse {
 		return nil

@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
@@ -43,7 +44,7 @@ func (r *Result) WriteJUnit(w io.Writer) error {
 		s.Out += "\nnote: " + format.Printable(n)
 	}
 	for _, o := range r.outcomes() {
-		c := junitCase{Class: format.Printable(o.Package), Name: format.Printable(o.junitName()), Out: o.figures()}
+		c := junitCase{Class: format.Printable(cmp.Or(o.Package, "gaps")), Name: format.Printable(o.junitName()), Out: o.figures()}
 		reason := format.Printable(o.words())
 		message := &junitMessage{reason, strings.TrimSpace(fmt.Sprintf("%s: %s\n%s", o.Verdict, reason, c.Out))}
 		switch o.Verdict {

@@ -31,6 +31,8 @@ func (r *Result) lead(all []outcome) string {
 		parts = []string{"benchmarks were removed, and none was compared"}
 	case len(worst) == 0:
 		parts = []string{"no benchmark was measured in full"}
+	case worst[0].gap != "":
+		parts = []string{"a part of the change is not measured: " + worst[0].Reason}
 	case worst[0].glance > 2*r.Rule.Threshold:
 		parts = []string{fmt.Sprintf("a regression is not ruled out: %s measured %s in a first look",
 			worst[0].label, percentOrFactor(worst[0].glance))}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"xidlab/internal/foreign"
 )
 
 // A status is what one iteration of a benchmark showed on one side.
@@ -25,7 +27,7 @@ type entry struct {
 	name    string
 	status  status
 	reason  string
-	printed string        // see [failedError]
+	printed foreign.Text  // see [failedError]
 	hung    bool          // it failed by a timeout
 	cost    time.Duration // of a process that runs one iteration of it
 	sample  Slice         // of that iteration
@@ -110,7 +112,7 @@ func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, 
 		q.without = append(q.without, completed...)
 		switch {
 		case err == errTimeUp:
-			return rest(unlisted, failed(err.Error(), "")), nil
+			return rest(unlisted, &failedError{why: err.Error()}), nil
 		case crashed && len(p.functions) == 0:
 			return rest(fails, failure), nil
 		case p.ended || len(p.functions) == 0:

@@ -10,14 +10,18 @@ import (
 
 	"xidlab/harness/gate/internal/benchsource"
 	"xidlab/harness/gate/internal/build"
+	"xidlab/harness/gate/internal/reach"
+	"xidlab/internal/foreign"
 )
 
 // A candidate is a benchmark that at least one side has.
 type candidate struct {
 	Benchmark
 	sides       [2]entry
-	concurrent  bool // it runs goroutines in parallel
-	runParallel bool // by testing.B.RunParallel
+	concurrent  bool         // it runs goroutines in parallel
+	runParallel bool         // by testing.B.RunParallel
+	opensFiles  bool         // it was not ruled out that it opens a file or starts a process
+	opener      reach.Opener // set if only this code keeps it from being unaffected
 	exposure    exposure
 	look        look
 	waits       waitLog
@@ -82,6 +86,9 @@ func (e *Experiment) list(ctx context.Context) error {
 		}
 	}
 	if err := e.markUnreached(ctx); err != nil {
+		return err
+	}
+	if err := e.watchInputs(ctx); err != nil {
 		return err
 	}
 	e.advise(e.listedRound())
@@ -149,8 +156,9 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p build.Pair, with
 			if len(pkg.Benchmarks) == 0 {
 				functions = []string{""}
 			}
+			e.Log.PrintErrors(pkg.Broken)
 			for _, name := range functions {
-				sides[side] = append(sides[side], entry{name: name, status: fails, reason: pkg.Broken.Error()})
+				sides[side] = append(sides[side], entry{name: name, status: fails, reason: pkg.Broken.Error(), printed: foreign.Of(pkg.Broken)})
 			}
 		case side == A && e.Base == "":
 			sides[A] = sides[B]

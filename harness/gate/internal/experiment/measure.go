@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"xidlab/harness/gate/internal/build"
 )
 
 // cpus are those that a benchmark is pinned to: the last ones. On the first of a
@@ -24,7 +26,8 @@ func (e *Experiment) runner(side Side, b Benchmark, layout uint64) runner {
 	return runner{
 		path: e.sides.Binary(int(side), b.Package, layout), dir: dir,
 		cpus: e.cpus(b), procs: b.CPUs, timeout: cmp.Or(e.Timeout, patience), now: e.Now,
-		flags: e.sides.Args, env: tree.TestEnviron(dir), wrapper: tree.Wrapper(),
+		flags: tree.TestArgs(), env: tree.TestEnviron(dir), wrapper: tree.Wrapper(),
+		startsProcesses: e.sides.Pair(b.Package).Starts || e.sides.Pair(b.Package).Access == build.HiddenAccess,
 	}
 }
 

@@ -20,16 +20,17 @@ const (
 // outcomeAccepted replaces a verdict that does not count.
 const outcomeAccepted Verdict = "accepted"
 
-// An outcome is one benchmark's entry in a report.
+// An outcome is the entry of one benchmark or [Gap] in a report.
 type outcome struct {
 	Report
 	qualifier string // follows an ambiguous name: "x-2" on one CPU prints like "x" on two
 	label     string // its name in a sentence, with the package only if another one has the name too
+	gap       string // the name of the gap, or ""
 }
 
-func (o outcome) name() string { return o.Benchmark.String() + o.qualifier }
+func (o outcome) name() string { return cmp.Or(o.gap, o.Benchmark.String()+o.qualifier) }
 
-// outcomes lists every benchmark once, in run order.
+// outcomes lists every benchmark once, in run order, and then the gaps.
 func (r *Result) outcomes() []outcome {
 	var all []outcome
 	uses, anywhere := map[string]int{}, map[string]int{}
@@ -71,6 +72,9 @@ func (r *Result) outcomes() []outcome {
 		if o.label = o.name(); o.Bench == "" || anywhere[o.Benchmark.String()] > uses[o.ID()] {
 			o.label = o.Package + "." + o.label
 		}
+	}
+	for _, g := range r.Gaps {
+		all = append(all, g.outcome())
 	}
 	return all
 }

@@ -52,7 +52,7 @@ func (p *pass) event(kind, name string) {
 		}
 	case "--- SKIP":
 		x := entry{name: name, status: skips, printed: p.out.Printed()}
-		if x.printed != "" {
+		if !x.printed.Empty() {
 			x.reason = "the log has the reason"
 		}
 		p.end(x)

@@ -7,13 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"xidlab/harness/gate/internal/build"
 	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
-	"xidlab/internal/format"
+	"xidlab/internal/foreign"
 )
 
 // A Target selects benchmarks.
@@ -59,9 +58,7 @@ type Options struct {
 	Timeout time.Duration     // a benchmark that runs this long counts as hung; 0: two minutes
 	Now     func() time.Time  // clock for Budget, Timeout and samples, safe for concurrent use; nil: time.Now
 	OnNote  func(text string) // if set, is called with each note as soon as the note is added
-	// OnOutput, if set, receives what Setup or a benchmark has printed before it failed or skipped itself. The text is
-	// unchanged, and each line follows a bar. It may have secrets, so no [Result], [State] or error has it.
-	OnOutput func(lines string)
+	Log     *foreign.Log      // receives what a benchmark, the go command or git has printed, unless an error has it
 
 	Tags  string // build tags of both sides, as for go test -tags
 	Setup string // a shell command that runs in Dir on each side before it is built
@@ -81,7 +78,7 @@ type Options struct {
 	// Long is the duration of the samples that check each verdict, see [LongSamples]; 0: none.
 	Long time.Duration
 	// Identity passes a package whose binaries are equal after a brief look. It has no effect without
-	// Base, with Setup, or if a file has changed that may be data.
+	// Base, with Setup, or on a benchmark that may open a file which differs.
 	Identity bool
 	// Reach extends Identity to each benchmark whose compiled code is equal, with all that it, TestMain and the
 	// initializers can reach. The other benchmarks are measured first.
@@ -91,9 +88,11 @@ type Options struct {
 	Uncalled func(Benchmark) []string
 	// ReadsNoFiles declares that no changed file outside testdata can be a benchmark's data.
 	ReadsNoFiles bool
+	// Harness declares that of one package and its imports. It is an import path, or "".
+	Harness string
 	// Better gives custom metrics a direction, by unit. It overrides the benchmarks' Unit lines.
 	Better map[string]Direction
-	// Accept names benchmarks whose regression is intended. A name covers its sub-benchmarks.
+	// Accept names benchmarks whose regression is intended, and gaps. A name covers its sub-benchmarks.
 	Accept []string
 	// TestArgs are further arguments of the test binaries, such as -test.short.
 	TestArgs []string
@@ -122,13 +121,12 @@ type Experiment struct {
 	candidates map[Benchmark]*candidate
 	unjudged   []Report // outcomes that need no blocks
 	newNanos   map[string]float64
+	untracked  string // describes the files outside git that the benchmarks could read; see [Experiment.Key]
 	budget     *budget
 	advised    time.Duration // the budget that a note has named
 
 	packageFacts map[string]*packageFacts
-	unequalData  string // why the sides may have different data, or ""
 	injection    injection
-	logged       map[string]bool
 }
 
 // Open checks out the base, builds both sides for the first phase of measurement, and lists the
@@ -138,7 +136,7 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	e = &Experiment{Options: o, budget: &budget{total: o.Budget, began: o.Now(), now: o.Now}, logged: map[string]bool{}}
+	e = &Experiment{Options: o, budget: &budget{total: o.Budget, began: o.Now(), now: o.Now}}
 	defer func() {
 		if err != nil {
 			// What an interrupted run has left is as good as it was.
@@ -146,6 +144,7 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 			e = nil
 		}
 	}()
+	began := time.Now() // Options.Now does not date files
 	e.layouts()
 	if err := e.prepareSides(ctx); err != nil {
 		return e, err
@@ -162,6 +161,11 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	e.budget.building.Store(int64(e.budget.spent()))
 	if err := e.list(ctx); err != nil {
 		return e, err
+	}
+	if slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool { return e.candidate(b).opensFiles }) {
+		if e.untracked, err = e.base.Untracked(ctx, began); err != nil {
+			return e, &host.Error{Err: err}
+		}
 	}
 	e.Rule.Benchmarks = max(len(e.Benchmarks), 1)
 	if err := e.Rule.Check(); err != nil {
@@ -188,19 +192,15 @@ func (e *Experiment) note(text string) {
 	}
 }
 
-var barred = strings.NewReplacer("\r\n", "\r\n| ", "\n", "\n| ", "\r", "\r| ")
-
-// log passes on what a program has printed, once. The bar keeps a CI system from reading a line as a command.
-func (e *Experiment) log(who, printed string) {
-	if printed != "" && e.OnOutput != nil && !e.logged[printed] {
-		e.logged[printed] = true
-		e.OnOutput(format.Line(who) + " printed:\n| " + barred.Replace(printed) + "\n")
-	}
-}
+// log passes on what a benchmark has printed.
+func (e *Experiment) log(who string, printed foreign.Text) { e.Log.Print(who+" printed", printed) }
 
 // Close releases the experiment's resources. If keep is true, it keeps the state file, from which a
 // later run resumes.
 func (e *Experiment) Close(keep bool) (err error) {
+	if e.sides != nil {
+		e.sides.Close()
+	}
 	if e.Base == "" {
 		return os.RemoveAll(e.Work)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"xidlab/harness/gate/internal/benchout"
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/foreign"
 )
 
 // A runner starts processes of one test binary.
@@ -26,21 +27,22 @@ type runner struct {
 	flags   []string // the user's test flags
 	env     []string // nil: that of this process
 	wrapper []string // the command that runs the binary, if any
+
+	startsProcesses bool // it may have children, which do not end with the gate as it does itself
 }
 
 // A failedError is a failure of the code under test, as opposed to the gate or the machine.
 type failedError struct {
-	why string
-	// printed is the benchmark's own text. It may have secrets, so it goes to [Options.OnOutput] and into no report.
-	printed string
+	why     string
+	printed foreign.Text  // the benchmark's own output
 	hung    time.Duration // the timeout, if it was killed for that
 }
 
 func (e *failedError) Error() string { return e.why }
 
 // failed returns a failure whose reason points to the log, if the benchmark has printed something.
-func failed(why, printed string) *failedError {
-	if printed != "" {
+func failed(why string, printed foreign.Text) *failedError {
+	if !printed.Empty() {
 		why += ", and the log has its output"
 	}
 	return &failedError{why: why, printed: printed}
@@ -79,6 +81,13 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 	cmd.Env = append(cmd.Environ(), "GOMAXPROCS="+procs)
 	cmd.WaitDelay = time.Second
 	host.Detach(cmd)
+	var group *host.Group // only where it is needed, because it costs a process
+	if r.startsProcesses || runtime.GOOS != "linux" {
+		if group, err = host.NewGroup(cmd); err != nil {
+			return used, err
+		}
+		defer group.Kill()
+	}
 	runtime.LockOSThread() // on Linux, the process ends with the thread that has started it
 	defer runtime.UnlockOSThread()
 	before, began := readCounters(r.cpus), r.now()
@@ -98,6 +107,9 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 		}
 	}()
 	used.RunDelay, used.CoRun = await(cmd.Process.Pid), Unknown
+	if runtime.GOOS == "linux" { // the process has ended, and its children would keep its pipes open
+		group.Kill()
+	}
 	err = cmd.Wait()
 	if cmd.ProcessState == nil {
 		return used, &host.Error{Err: err}

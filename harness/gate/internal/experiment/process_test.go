@@ -13,11 +13,10 @@ import (
 // The test binaries are equal. Only the source of a command differs, which BenchmarkTool gets from a process.
 func TestBenchmarksThatStartProcessesAreMeasured(t *testing.T) {
 	testsize.Compiles(t)
-	t.Setenv("CGO_ENABLED", "1")
-	t.Setenv("GOFLAGS", "-gcflags=-B") // neither this nor cgo is a reason to measure the other benchmarks
+	t.Setenv("GOFLAGS", "-gcflags=-B") // this is no reason to measure the other benchmarks
 	const tool = "package main // "
 	o := change(t, map[string]string{
-		"cmd/main.go": tool + "«old|new»", "README.md": "a", "p/c.go": "package p\nimport \"C\"",
+		"cmd/main.go": tool + "«old|new»", "README.md": "a",
 		"p/p_test.go": observer(`
 func BenchmarkTool(b *testing.B) { takes(b, 1000*len(output("cat", "../cmd/main.go"))) }
 func BenchmarkOther(b *testing.B) { takes(b, 1000) }
@@ -35,9 +34,7 @@ func BenchmarkClient(b *testing.B) { takes(b, 1000) }`),
 	o.Targets[0].Bench, o.Targets[0].Packages = "Tool", []string{"./p"}
 	testfile.Write(t, filepath.Join(o.Dir, "README.md"), "b")
 	repotest.Commit(t, o.Dir)
-	testtext.Matches(t, printed(t, runGate(t, o)), `Tool +PASS .*identical`)
-	testfile.Write(t, filepath.Join(o.Dir, "cmd/untracked.go"), tool)
-	testtext.Matches(t, printed(t, runGate(t, o)), `Tool +PASS .* 7 `)
+	testtext.Matches(t, printed(t, runGate(t, o)), `Tool +PASS .* 7 `) // a process can read it
 
 	keys := map[string]bool{}
 	for _, edit := range []string{"one", "one", "two"} {

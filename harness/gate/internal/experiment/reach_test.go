@@ -27,32 +27,32 @@ func BenchmarkReads(b *testing.B) { text, _ := os.ReadFile("README.md"); takes(b
 	r := runGate(t, o)
 	testtext.Matches(t, printed(t, r), `Tune +PASS .* 7 `, `Fill +PASS +1000 +1000 +unchanged code`, `Slower +FAIL`,
 		`Tuned +INCONCLUSIVE .*worse after the earlier`, `Has +INCONCLUSIVE .*worse after the earlier`,
-		`Reads +FAIL .*its code is unchanged, but`, `; 5 measured, 1 with unchanged code\n`)
+		`Reads +FAIL`, `they can open a file.*: see m.BenchmarkReads\n`, `; 5 measured, 1 with unchanged code\n`)
 	testtext.Matches(t, reportText(t, r.WriteJSON), `"identical": true,\s+"unreached": true`)
 
 	o.Targets[0].Bench, o.Identity = "Fill", false
 	testtext.Matches(t, printed(t, runGate(t, o)), `Fill +PASS .* 7 `)
 	o.Identity = true
 	testfile.Write(t, filepath.Join(o.Dir, "size"), "bb")
-	testtext.Matches(t, printed(t, runGate(t, o)), `Fill +PASS .* 7 `)
-	o.ReadsNoFiles = true
 	testtext.Matches(t, printed(t, runGate(t, o)), `Fill +PASS .*unchanged code`, `PASS: the code of 1 benchmark is unchanged\n`)
+	o.Targets[0].Bench, o.ReadsNoFiles = "Reads", true // the look finds that this is false
+	testtext.Matches(t, printed(t, runGate(t, o)), `Reads +FAIL .*its code is unchanged, but`)
 }
 
 func TestExcuse(t *testing.T) {
 	const listing = "# m\nm.BenchmarkX STEXT size=1\n\trel 1+4 t=R_CALL m/a.F+0\nm.TestMain STEXT size=2\n" +
 		"m.Unused STEXT size=3\n# m/a\nm/a.F STEXT size=4\n"
 	for _, c := range []struct {
-		changed, data, uncalled string
-		want                    exposure
+		changed, setup, uncalled string
+		want                     exposure
 	}{
 		{"size=1", "", "", direct}, {"size=2", "", "", indirect}, {"size=3", "", "", unaffected},
-		{"size=3", "a file", "", indirect}, {"size=4", "", "", direct}, {"size=4", "", "m/a", unaffected},
+		{"size=3", "make", "", indirect}, {"size=4", "", "", direct}, {"size=4", "", "m/a", unaffected},
 	} {
 		a, _ := reach.Parse(strings.NewReader(listing))
 		b, _ := reach.Parse(strings.NewReader(strings.Replace(listing, c.changed, "size=9", 1)))
 		e, x := withLook(Slice{})
-		e.unequalData, e.facts("").change = c.data, reach.Compare("m", [2]reach.Listing{a, b})
+		e.Setup, e.facts("").change = c.setup, reach.Compare("m", [2]reach.Listing{a, b})
 		e.Uncalled = func(Benchmark) []string { return strings.Fields(c.uncalled) }
 		e.excuse(&group{candidates: []*candidate{x}})
 		if x.exposure != c.want || (len(e.Notes) > 0) != (c.want == indirect) {

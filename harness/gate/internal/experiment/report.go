@@ -16,6 +16,9 @@ import (
 func (r *Result) Headline() string {
 	n, unchecked, measured, unchanged := map[Verdict]int{}, 0, 0, 0
 	for _, o := range r.outcomes() {
+		if o.gap != "" {
+			continue
+		}
 		n[o.Verdict]++
 		if o.Long.Status == LongUnchecked {
 			unchecked++
@@ -48,6 +51,13 @@ func (r *Result) Headline() string {
 	if unchanged > 0 {
 		counts += fmt.Sprintf("; %d measured, %d with unchanged code", measured, unchanged)
 	}
+	var gaps []string
+	for _, g := range r.Gaps {
+		gaps = append(gaps, g.Name)
+	}
+	if len(gaps) > 0 {
+		counts += "; not measured: " + strings.Join(gaps, ", ")
+	}
 	return fmt.Sprintf("%s: against %s, %s", r.Verdict, against, counts)
 }
 
@@ -65,14 +75,14 @@ const shortTable, fullTable = "llr--rrl------", "ll-rrr--rrrrrl"
 func (r *Result) table(columns string, rows []outcome, literal func(string) string) *format.Table {
 	t, align := &format.Table{}, []byte(columns)
 	showPackage := slices.ContainsFunc(rows, func(o outcome) bool {
-		return o.Package != rows[0].Package || o.label != o.name()
+		return o.gap == "" && o.Package != rows[0].Package || o.label != o.name()
 	})
 	t.Row("benchmark", "verdict", "time", "base ns/op", "ns/op", "change", "90 % interval", "allocations and metrics",
 		"blocks", "dropped", "slower", "not slower", "long (blocks)", "remarks")
 	used := make([]bool, len(align))
 	for _, o := range rows {
 		name := o.name()
-		if showPackage {
+		if showPackage && o.gap == "" {
 			name = o.Package + "." + name
 		}
 		tally, nanos, valid, lost := o.deciding()

@@ -87,7 +87,7 @@ func TestAnnotations(t *testing.T) {
 
 func TestAcceptedRegressionIsListed(t *testing.T) {
 	r := sample()
-	(&Experiment{Options: Options{Accept: []string{"Bad", "example.com/p.BenchmarkUgly"}}}).accept(r.Benchmarks)
+	(&Experiment{Options: Options{Accept: []string{"Bad", "example.com/p.BenchmarkUgly"}}}).accept(r.Benchmarks, nil)
 	r.Verdict = Overall(r.Benchmarks)
 	testtext.Matches(t, printed(t, r)+reportText(t, r.WriteJUnit), `Bad/size=1 +accepted .*FAIL: 12.3 %`, `PASS: against .* 0 fail.* 2 accepted`, `::notice title=accepted`, `failures="0"`)
 }

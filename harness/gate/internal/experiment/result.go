@@ -29,6 +29,7 @@ type Result struct {
 	Long           time.Duration      `json:"long_ns,omitempty"`         // [Options.Long]
 	Repaired       []Benchmark        `json:"repaired,omitempty"`        // those of New that fail on the base
 	Unmeasured     []Benchmark        `json:"unmeasured,omitempty"`      // the verdict does not cover these; see [Options.Optional]
+	Gaps           []Gap              `json:"gaps,omitempty"`            // the parts of the change that no benchmark can show
 }
 
 // ResultSchema is the version of [Result].

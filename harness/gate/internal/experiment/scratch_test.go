@@ -174,12 +174,12 @@ func TestRefusals(t *testing.T) {
 			repotest.Edit(t, work(dir), "return sum", "return summ")
 			repotest.Commit(t, dir)
 			repotest.Edit(t, work(dir), "return summ", "return sum")
-		}, false, "the base .* does not build: .*undefined: summ"},
+		}, false, "the base .* does not build: the log has(?s:.*)undefined: summ"},
 		{"a base that does not build with today's ruler", func(t *testing.T, dir string, o *Options) {
 			testfile.Write(t, filepath.Join(dir, "ruler/ruler_test.go"), "package ruler\nimport scratch \"example.com/scratch\"\nimport \"testing\"\nfunc BenchmarkX(*testing.B) { _ = scratch.New }\n")
 			testfile.Write(t, filepath.Join(dir, "new.go"), "package scratch\nconst New = 1\n")
 			o.Same = []string{"ruler"}
-		}, false, `the base .* \(with ruler of the working tree\) does not build: .*scratch.New; -pkg PATTERN`},
+		}, false, `the base .* \(with ruler of the working tree\) does not build: .*; -pkg PATTERN(?s:.*)scratch.New`},
 		{"a benchmark that is gone", func(t *testing.T, dir string, o *Options) {
 			repotest.Edit(t, tests(dir), "size=1000", "n=1000")
 		}, false, "Sum/size=1000: the benchmark is in the base .*, but not in the working tree.*renamed"},
@@ -232,9 +232,9 @@ func TestRefusals(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Setenv("PATH", bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
-		}, true, "cannot build the working tree here: write /tmp/x.a: no space left on device"},
+		}, true, "cannot build the working tree here: no space left on device(?s:.*)write /tmp/x.a"},
 		{"no package", func(t *testing.T, dir string, o *Options) { o.Targets[0].Packages = []string{"./nowhere"} }, false, "nowhere"},
-		{"no module", func(t *testing.T, dir string, o *Options) { os.Remove(filepath.Join(dir, "go.mod")) }, false, "the working tree does not build: .*main module"},
+		{"no module", func(t *testing.T, dir string, o *Options) { os.Remove(filepath.Join(dir, "go.mod")) }, false, "the working tree does not build: (?s:.*)main module"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if !c.refused { // those change PATH
@@ -250,6 +250,7 @@ func TestRefusals(t *testing.T) {
 					err = errors.Join(errors.New(r.Cause()), e.Close(false))
 				}
 			}
+			o.Log.PrintErrors(err)
 			var refused *host.Error
 			if err == nil || !regexp.MustCompile(c.want).MatchString(err.Error()+log.String()) || strings.Contains(err.Error(), "\n") || errors.As(err, &refused) != c.refused {
 				t.Errorf("got %v; want %s", err, c.want)
@@ -371,7 +372,8 @@ func TestSame(t *testing.T) {
 	if len(e.Benchmarks) != 1 {
 		t.Errorf("%v; want the one that only the working tree has", e.Benchmarks)
 	}
-	testtext.Matches(t, strings.Join(e.Notes, "\n"), "both sides use the working tree's ruler, so the changes there are not")
+	testtext.Matches(t, reportText(t, e.Result(&State{}).WriteTable),
+		"^INCONCLUSIVE: .*both sides use the working tree's ruler, so the changes there are not .* -accept harness")
 }
 
 // TestStateSurvives: what an interrupted run has left is there still after one that

@@ -16,7 +16,7 @@ import (
 // prepareSides checks the base out, if there is one, and sets both sides up.
 func (e *Experiment) prepareSides(ctx context.Context) (err error) {
 	cfg := build.Config{Copied: e.Same, Tags: e.Tags, Setup: e.Setup, Tests: e.Tests, TestArgs: e.TestArgs, Note: e.note,
-		Log: e.log}
+		Log: e.Log, ReadsNoFiles: e.ReadsNoFiles, Harness: e.Harness}
 	if e.AfterSetup != nil {
 		cfg.AfterSetup = func() error { return e.AfterSetup(&e.Options) }
 	}

@@ -3,11 +3,14 @@ package reach
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"regexp"
 	"strconv"
 	"strings"
+
+	"xidlab/internal/foreign"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -23,6 +26,7 @@ type symbol struct {
 	implied []string // it reaches them without holding their addresses, so they do not count in sum
 
 	function, wrapper bool
+	access            access // that of the symbols which it refers to directly
 }
 
 // A type descriptor becomes two symbols. The one with its own name lacks the methods. The one with this prefix is
@@ -60,7 +64,8 @@ func Parse(r io.Reader) (Listing, error) {
 	lines.Buffer(make([]byte, 1<<16), 1<<26)
 	for lines.Scan() {
 		if !p.line(lines.Bytes()) {
-			return nil, fmt.Errorf("unknown line %.60q", lines.Text())
+			return nil, &foreign.Error{Err: errors.New("it has an unknown line, which the log quotes"),
+				Heading: "the compiler printed", Printed: foreign.New(lines.Text())}
 		}
 	}
 	p.finish()
@@ -82,6 +87,7 @@ type parser struct {
 type target struct {
 	name, stable, boxed string
 	starter             bool
+	access              access
 }
 
 type relocation struct {
@@ -134,6 +140,9 @@ func (p *parser) content(line []byte) bool {
 	_, rest, _ := bytes.Cut(line, []byte(" "))
 	first, after, _ := bytes.Cut(rest, []byte(" "))
 	if len(first) != 2 {
+		if entersKernel(after) {
+			p.symbol.access = max(p.symbol.access, opens)
+		}
 		return bytes.HasPrefix(after, []byte("("))
 	}
 	hex, _, ok := bytes.Cut(rest, []byte("  "))
@@ -157,6 +166,7 @@ func (p *parser) relocation(line []byte) bool {
 	if to.starter {
 		s.implied = append(s.implied, childProcess)
 	}
+	s.access = max(s.access, to.access)
 	offset, size, _ := bytes.Cut(fields[1], []byte("+"))
 	if string(size) == "0" { // it is a marker, which writes no address and only informs the linker
 		if (to.boxed != to.name || strings.HasPrefix(to.name, "go:itab.")) && !harmless.Match(fields[2]) {
@@ -182,6 +192,7 @@ func (p *parser) target(name []byte) target {
 	to, known := p.names[string(name)]
 	if !known {
 		to.name, to.starter = string(name), starter.Match(name)
+		to.access = accessOf(to.name)
 		to.stable, to.boxed = numbered.ReplaceAllString(to.name, "$1"), to.name
 		if descriptor.Match(name) {
 			to.boxed = boxed + to.name

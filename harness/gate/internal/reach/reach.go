@@ -21,7 +21,7 @@
 // reads the runtime's list of types can convert any of them, so the caller must set [Change.AllMethods] for it.
 //
 // Code that can start a process may build and run any program of the repository, or start its own test binary with
-// other flags. So it counts as reaching the change.
+// other flags. So it counts as reaching the change. [Change.Opener] finds the code that can open a file in the same way.
 //
 // Addresses are not compared. A change can still move a variable next to a contended one.
 package reach
@@ -36,15 +36,20 @@ import (
 // A Change is the difference between two test binaries of a package.
 type Change struct {
 	AllMethods bool // the methods of every reached type count; set it before the first query
+	// ReadsNoFiles has the listed packages that open no file of the repository. Set it before the first query.
+	ReadsNoFiles map[string]bool
 
 	pkg     string
 	sides   [2]Listing
 	without map[string]*comparison // by the packages that are left out
+
+	openers map[access]map[string]string // for each symbol that reaches code with an access, the nearest such code
+	startUp []string                     // the initializers and TestMain, once openers is set
 }
 
 // Compare takes the listings of both sides. They must have each linked package that has changed, or that can refer to
-// such a package. Outside the standard library, they must also have each package that can start a process. All symbols
-// that they lack count as equal.
+// such a package. Outside the standard library, they must also have each package that can start a process or open a
+// file. All symbols that they lack count as equal.
 func Compare(pkg string, sides [2]Listing) *Change {
 	return &Change{pkg: pkg, sides: sides, without: map[string]*comparison{}}
 }
@@ -100,11 +105,7 @@ func (c *Change) leavingOut(uncalled []string) *comparison {
 			x.sides[side].link(listing[pkg])
 		}
 		if c.AllMethods {
-			for name, complete := range x.sides[side] {
-				if plain, ok := strings.CutPrefix(name, boxed); ok {
-					x.sides[side][plain] = complete
-				}
-			}
+			x.sides[side].boxAll()
 		}
 		x.sides[side][childProcess] = []*symbol{{sum: uint64(side)}}
 	}
@@ -136,6 +137,15 @@ func (p program) link(symbols []*symbol) {
 		})
 		if !found {
 			p[s.name] = slices.Insert(p[s.name], at, s)
+		}
+	}
+}
+
+// boxAll gives every type descriptor its methods.
+func (p program) boxAll() {
+	for name, complete := range p {
+		if plain, ok := strings.CutPrefix(name, boxed); ok {
+			p[plain] = complete
 		}
 	}
 }
