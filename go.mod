@@ -12,7 +12,7 @@ require (
 	github.com/google/pprof v0.0.0-20261213200306-ca7c90aa472b
 	github.com/klauspost/compress v1.21.1
 	github.com/loov/hrtime v1.0.3
-	github.com/moby/sys/mountinfo v0.8.0
+	github.com/moby/sys/mountinfo v0.8.1
 	github.com/prometheus/procfs v0.23.0
 	github.com/ulikunitz/xz v0.5.18
 	github.com/yuin/goldmark/v2 v2.2.1

@@ -5,8 +5,8 @@ module xidlab/internal/test/integration
 go 1.27.0
 
 require (
-	github.com/chromedp/cdproto v0.162.8
-	github.com/chromedp/chromedp v0.25.0
+	github.com/chromedp/cdproto v0.162.11
+	github.com/chromedp/chromedp v0.25.3
 	github.com/jackc/pgx/v5 v5.14.1
 	golang.org/x/arch v0.34.0
 	golang.org/x/sys v0.51.0
