@@ -18,7 +18,8 @@ jobs:
           fetch-depth: 0 # several steps build the releases
       - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: '1.27'
+          check-latest: true
       - run: .ci/run
   gate:
     if: github.event_name == 'pull_request'
@@ -30,7 +31,8 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-go@v7
         with:
-          go-version-file: go.mod
+          go-version: '1.27'
+          check-latest: true
       - uses: ./
         with:
           packages: '' # xidlab's own workloads
@@ -51,6 +53,7 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: '1.27'
+          check-latest: true
       - run: go run ./cmd/xbench run
       - run: go test ./...
         if: ${{ !cancelled() }}
