@@ -191,7 +191,7 @@ func (r *rewriter) argument(f *types.Func, i int, text string, t types.Type, e a
 		return text
 	}
 	switch name := f.FullName(); {
-	case is[*types.Map](t) && i == 0 && (name == "maps.Copy" || name == "maps.Insert"):
+	case is[*types.Map](t) && i == 0 && (name == "maps.Copy" || name == "maps.Insert" || name == "maps.Grow"):
 		return r.hook("WriteMap", text, e)
 	case is[*types.Map](t) && f.Pkg().Path() == "maps" && r.Target == Simulator && substituteFor(f).hook == "":
 		return r.hook("Traversed", text, e)

@@ -2,11 +2,16 @@ package sync_test
 
 import (
 	"fmt"
+	"go/build"
 	"go/types"
+	"go/version"
 	"slices"
+	"strings"
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"xidlab/internal/test/testfile"
 )
 
 // api lists the exported names of a package, with signatures, sizes and alignments.
@@ -39,23 +44,41 @@ func api(p *packages.Package) (lines []string) {
 	return lines
 }
 
+// names returns the names in the lines of [api], each once.
+func names(lines []string) (found []string) {
+	for _, line := range lines {
+		name, _, _ := strings.Cut(line, " ")
+		found = append(found, name)
+	}
+	return slices.Compact(found)
+}
+
+// The substitutes must have every name of the Go release in go.mod, and may lack those of later ones. Testdata has the
+// required names, because a later toolchain cannot tell them from its own.
 func TestStandardAPI(t *testing.T) {
-	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadTypes}, "sync/...", "./...")
+	loaded, err := packages.Load(&packages.Config{Mode: packages.LoadTypes | packages.NeedModule}, "sync/...", "./...")
 	if err != nil {
 		t.Fatal(err)
 	}
-	apis := map[string][]string{}
+	byPath := map[string]*packages.Package{}
 	for _, p := range loaded {
-		apis[p.PkgPath] = api(p)
+		byPath[p.PkgPath] = p
 	}
-	for _, path := range []string{"sync", "sync/atomic"} {
-		got, want := apis["xidlab/sim/"+path], apis[path]
-		if len(got) != len(want) || len(want) == 0 {
-			t.Errorf("%s has %d entries, want %d", path, len(got), len(want))
+	toolchain := build.Default.ReleaseTags[len(build.Default.ReleaseTags)-1]
+	for path, file := range map[string]string{"sync": "sync.txt", "sync/atomic": "atomic.txt"} {
+		substitute := byPath["xidlab/sim/"+path]
+		got, want := api(substitute), api(byPath[path])
+		if toolchain == version.Lang("go"+substitute.Module.GoVersion) {
+			testfile.Golden(t, file, strings.Join(names(want), "\n")+"\n")
 		}
-		for _, line := range want {
-			if !slices.Contains(got, line) {
-				t.Errorf("%s lacks %s", path, line)
+		for _, name := range strings.Fields(testfile.Read(t, "testdata/"+file)) {
+			if !slices.Contains(names(got), name) {
+				t.Errorf("the substitute of %s lacks %s", path, name)
+			}
+		}
+		for _, line := range got {
+			if !slices.Contains(want, line) {
+				t.Errorf("the substitute of %s has %s, unlike the standard package", path, line)
 			}
 		}
 	}

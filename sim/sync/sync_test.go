@@ -168,15 +168,15 @@ func sameResults[Standard, Substitute any](t *testing.T) {
 	want, got := reflect.ValueOf(new(Standard)), reflect.ValueOf(new(Substitute))
 	rng := rand.New(rand.NewPCG(1, 1))
 	for i := range 1000 {
-		m := want.Type().Method(rng.IntN(want.NumMethod()))
+		m := got.Type().Method(rng.IntN(got.NumMethod())) // TestStandardAPI says which methods it must have
 		if m.Name == "Range" {
 			continue // its order is unspecified; see TestLitmus
 		}
 		var args []reflect.Value
-		for in := range want.Method(m.Index).Type().Ins() {
+		for in := range got.Method(m.Index).Type().Ins() {
 			args = append(args, reflect.ValueOf(rng.IntN(3)).Convert(in))
 		}
-		if !slices.EqualFunc(want.Method(m.Index).Call(args), got.MethodByName(m.Name).Call(args), reflect.Value.Equal) {
+		if !slices.EqualFunc(want.MethodByName(m.Name).Call(args), got.Method(m.Index).Call(args), reflect.Value.Equal) {
 			t.Fatalf("call %d: %v.%s differs", i, want.Type(), m.Name)
 		}
 	}
