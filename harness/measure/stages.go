@@ -173,7 +173,7 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	cfg := s.plan.endurance
 	cfg.Clock, cfg.Heap, cfg.Patience = s.plan.workloads.Clock, lifecycle.LiveHeap, check.Timeout
 	if cfg.StallLimit = endure.StallLimit(cfg.Goroutines, s.plan.machine.procs); !s.Machine.Counted {
-		cfg.CPUTime = endure.ReadCPUTime
+		cfg.CPUTime, cfg.WatchLoad = endure.ReadCPUTime, s.watchLoad
 	}
 	for _, v := range pending {
 		if err := lifecycle.Ask(v.New, func(m core.Manager) error { return workload.NeedOpen(m, cfg.Goroutines) }); err != nil && !inspect.OneWriter(v) {

@@ -104,7 +104,7 @@ func TestEveryStageKeepsTheLimits(t *testing.T) {
 			return checks(ctx, cfg)
 		}
 		s.endure = func(ctx context.Context, cfg endure.Config) (measured.Endurance, error) {
-			see(fmt.Sprint("endure/", cfg.StallLimit, "/", cfg.CPUTime != nil))
+			see(fmt.Sprint("endure/", cfg.StallLimit, "/", cfg.CPUTime != nil && cfg.WatchLoad != nil))
 			return endures(ctx, cfg)
 		}
 		s.watchSamples(func(*sample.Config) { see("measure") })

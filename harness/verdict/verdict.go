@@ -202,7 +202,7 @@ func (l *Line) Health() Status {
 	switch e := l.Endurance; {
 	case e == nil:
 		return ""
-	case e.Grows, e.Capped:
+	case e.Grows:
 		return Grows
 	case e.Stalls:
 		return Stalls

@@ -53,6 +53,9 @@ type Config struct {
 
 	CapLowered bool           // Cap is what the memory allows, so a correct manager may reach it
 	CPUTime    func() CPUTime // usually ReadCPUTime; if nil, the process counts as not throttled
+
+	// WatchLoad returns a function that reports whether there has since been external load. It may be nil.
+	WatchLoad func() (busy func() bool)
 }
 
 // A run is what the workers, the vacuum and the monitor share.
@@ -168,31 +171,43 @@ func (r *run) measure(e *measured.Endurance) {
 	finalHeap := r.heap(true) // the heap may have doubled since the last cycle of the Go GC
 	r.lost = lost()
 	horizon := r.horizon()
-	// A manager may free memory only in the course of later operations.
-	further := int64(0)
-	for n := int64(warmUp); ; n *= 2 {
-		e.RestingHeap, further = r.settle(n), further+n
-		if e.RestingHeap-r.initialHeap <= r.noise() || further >= min(e.Transactions/8, mostFurther) {
-			break
-		}
-	}
+	further := r.rest(e, finalHeap)
 	r.summarize(e, elapsed)
 	r.judge(e, finalHeap, further)
 	e.Stalls = e.Stalls || !r.noVacuum && !r.passes(horizon)
 }
 
+// rest sets the resting heap, and returns the number of further transactions that it has run for that. A manager may
+// free memory only in the course of later operations, so it gets an eighth as many as the workers have run. On a busy
+// machine those are few, so a manager that has begun to free memory also gets the time of the stall limit.
+func (r *run) rest(e *measured.Endurance, finalHeap int64) (further int64) {
+	end := r.since(r.Clock.Now()) + r.StallLimit
+	for n := int64(warmUp); ; n *= 2 {
+		e.RestingHeap = r.settle(n)
+		further += n
+		freed := e.RestingHeap-r.initialHeap <= r.noise()
+		freeing := e.RestingHeap < finalHeap && r.since(r.Clock.Now()) < end
+		if freed || further >= mostFurther || further >= e.Transactions/8 && !freeing {
+			return further
+		}
+	}
+}
+
 // passes reports whether the horizon advances beyond x within a second, under one goroutine. No
 // preemption can excuse a stall there, so this finds one that began too late to reach the limit.
-// A lagging horizon gets what its contract allows.
+// A lagging horizon gets what its contract allows. As in the monitor, a suspension of the process hardly counts.
 func (r *run) passes(x core.Xid) bool {
-	end, further := r.since(r.Clock.Now())+time.Second, r.settled.Load()
+	left, further := time.Second, r.settled.Load()
 	if core.HorizonLags(r.m) {
-		end, further = end+time.Second, further+core.MaxHorizonLag
+		left, further = left+time.Second, further+core.MaxHorizonLag
 	}
-	for ; r.horizon() <= x; r.settle(batch) {
-		if r.since(r.Clock.Now()) > end && r.settled.Load() >= further || r.violation.Load() != nil {
+	for r.horizon() <= x {
+		if left < 0 && r.settled.Load() >= further || r.violation.Load() != nil {
 			return false
 		}
+		began := r.since(r.Clock.Now())
+		r.settle(batch)
+		left -= min(r.since(r.Clock.Now())-began, longestGap)
 	}
 	return true
 }

@@ -114,6 +114,63 @@ func TestHiddenLeakIsNotSteady(t *testing.T) {
 	}
 }
 
+func TestLateSwingIsNoGrowth(t *testing.T) {
+	m := &model{heap: func(begun int64) int64 {
+		switch n := begun - warmUp; {
+		case n <= 0 || n > total/10+warmUp/2:
+			return 0
+		case n < total/11:
+			return 20 << 20
+		}
+		return 50 << 20
+	}}
+	cfg := m.config()
+	cfg.Length, cfg.StallLimit = cfg.Length/10, cfg.StallLimit/10
+	if e := mustRun(t, cfg); e.Grows || !e.Short || e.Limited {
+		t.Errorf("%+v", e)
+	}
+}
+
+// The run has few transactions, and no cycle of the Go GC shows the heap in its first half.
+func TestSlowlyFreedBacklogIsNoGrowth(t *testing.T) {
+	const transactions = 1000
+	m := &model{heap: func(begun int64) int64 {
+		switch n := begun - warmUp; {
+		case n < transactions || n > 2*warmUp:
+			return 0
+		case n < warmUp:
+			return 8 << 20
+		}
+		return 2 << 20
+	}}
+	cfg := m.config()
+	cfg.Length = transactions * step
+	if e := mustRun(t, cfg); e.Grows || e.RestingHeap != 0 || e.PeakHeap != 8<<20 {
+		t.Errorf("%+v", e)
+	}
+}
+
+func TestSuspensionAtRestIsNoStall(t *testing.T) {
+	const rested = 2*warmUp + 1000
+	m := new(model)
+	m.horizon = func(x core.Xid) core.Xid {
+		if x < rested+3*batch {
+			return min(x, warmUp)
+		}
+		return x
+	}
+	m.begin = func(n int64) {
+		if n == rested+batch/2 {
+			m.begun.Add(int64(2 * time.Second / step))
+		}
+	}
+	cfg := m.config()
+	cfg.Length = 1000 * step
+	if e := mustRun(t, cfg); e.Stalls {
+		t.Errorf("%+v", e)
+	}
+}
+
 func TestTimeSeries(t *testing.T) {
 	m := &model{horizon: func(x core.Xid) core.Xid { return x - 500 }}
 	m.begin = func(n int64) {

@@ -25,19 +25,27 @@ func ReadCPUTime() CPUTime {
 const fullShare, leastShare = 0.9, 0.001
 
 // watchCPU returns a function that tells, after the workers have ended, which share of its time the process has lost
-// to throttling. That needs two signs: CPU time is missing, and all workers paused at once. Either alone can be the
-// manager's fault. A contended lock loses CPU time while its threads wake up, and a slow call can block all workers.
+// to throttling. Missing CPU time alone can be the manager's fault, because a contended lock loses time while its
+// threads wake up. So it counts only beside external load, or as far as all workers paused at once. Such a pause alone
+// can be the manager's fault too, because a slow call can block all workers.
 func (r *run) watchCPU() (lost func() float64) {
 	if r.CPUTime == nil {
 		return func() float64 { return 0 }
 	}
-	before := r.CPUTime()
+	before, busy := r.CPUTime(), func() bool { return false }
+	if r.WatchLoad != nil {
+		busy = r.WatchLoad()
+	}
 	return func() float64 {
 		now := r.CPUTime()
 		got, wanted := float64(now.Got-before.Got), float64(now.Wanted-before.Wanted)
 		if now.Got == pin.Unknown || got >= fullShare*wanted {
 			return 0
 		}
-		return min(1-max(got/wanted, leastShare), float64(r.monitor.paused)/float64(max(r.monitor.now, 1)))
+		missing := 1 - max(got/wanted, leastShare)
+		if busy() {
+			return missing
+		}
+		return min(missing, float64(r.monitor.paused)/float64(max(r.monitor.now, 1)))
 	}
 }

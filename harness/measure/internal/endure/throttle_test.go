@@ -31,11 +31,13 @@ func TestLimitsAreNotTheManagersFault(t *testing.T) {
 		*model
 		percent                         time.Duration // of the wanted CPU time
 		lowered, stalls, grows, limited bool
-		neverPauses                     bool
+		neverPauses, busy               bool
 	}{
 		"throttled":              {model: stalls(), percent: 40, limited: true},
 		"too little throttled":   {model: stalls(), percent: 70, stalls: true},
 		"a contended lock":       {model: stalls(), percent: 40, neverPauses: true, stalls: true},
+		"external load":          {model: stalls(), percent: 40, neverPauses: true, busy: true, limited: true},
+		"load on other CPUs":     {model: stalls(), percent: 100, neverPauses: true, busy: true, stalls: true},
 		"slow calls":             {model: stalls(), percent: 100, stalls: true},
 		"unknown CPU time":       {model: stalls(), percent: pin.Unknown, stalls: true},
 		"throttled, but healthy": {model: new(model), percent: 6},
@@ -51,6 +53,7 @@ func TestLimitsAreNotTheManagersFault(t *testing.T) {
 		if !c.neverPauses {
 			cfg.Clock = pausingClock{c.model}
 		}
+		cfg.WatchLoad = func() func() bool { return func() bool { return c.busy } }
 		cfg.CPUTime = func() CPUTime {
 			now := time.Duration(c.Now())
 			if c.percent == pin.Unknown {

@@ -63,7 +63,8 @@ func (r *run) summarize(e *measured.Endurance, elapsed time.Duration) {
 //
 // A rising heap alone is no growth, because a correct manager keeps what preempted transactions
 // need. The manager grows if it reaches the cap, if it is halfway there and still rising, or if it
-// rose and does not free the memory at rest.
+// rose and does not free the memory at rest. A level heap swings widely, so a rise must show in most of
+// the second half. One that shows only at the end leaves the run undecided.
 //
 // If the process has lost a share of its CPU time, a preempted transaction waits correspondingly longer.
 // A finding that this or a lowered cap may explain leaves the run undecided.
@@ -73,17 +74,21 @@ func (r *run) judge(e *measured.Endurance, finalHeap, further int64) {
 		m.longest, m.behind, m.early = 0, 0, core.None
 	}
 	e.PeakHeap = max(r.initialHeap, finalHeap, e.RestingHeap)
-	firstHalf := []float64{0}
+	firstHalf, secondHalf := []float64{0}, []float64{0}
 	for i, p := range m.peaks {
 		e.PeakHeap = max(e.PeakHeap, p.heap)
 		if p.read && i < intervals/2 {
 			firstHalf = append(firstHalf, float64(p.heap-r.initialHeap))
+		} else if p.read {
+			secondHalf = append(secondHalf, float64(p.heap-r.initialHeap))
 		}
 	}
 	slices.Sort(firstHalf)
+	slices.Sort(secondHalf)
 	peak, final, kept := e.PeakHeap-r.initialHeap, finalHeap-r.initialHeap, e.RestingHeap-r.initialHeap
 	median := firstHalf[len(firstHalf)/2]
-	rising := r.Length > r.StallLimit && final > r.Cap/2 && float64(final) > leakFactor*slices.Max(firstHalf)
+	endsHigh := r.Length > r.StallLimit && final > r.Cap/2 && float64(final) > leakFactor*slices.Max(firstHalf)
+	rising := endsHigh && secondHalf[len(secondHalf)/2] > leakFactor*median
 	switch e.Capped = peak > r.Cap; {
 	case kept > r.noise() && float64(kept) > leakFactor*median:
 		e.Grows, e.BytesPerTxn = true, float64(kept)/float64(e.Transactions+further)
@@ -94,7 +99,7 @@ func (r *run) judge(e *measured.Endurance, finalHeap, further int64) {
 	e.Limited = !e.Stalls && max(m.longest, m.behind) >= r.StallLimit || !e.Grows && (e.Capped || rising)
 	// A stall over half of the run might have reached the limit in a longer one.
 	e.Short = r.Length <= r.StallLimit || m.longest > r.Length/2 || m.horizon < m.early || e.Transactions < r.noise()/leastLeak
-	e.Short = e.Short || e.Limited
+	e.Short = e.Short || e.Limited || endsHigh && !e.Grows
 	// Memory that stays at rest is a cache only if the heap was level at about that size. Otherwise
 	// the heap under load may hide a slow leak.
 	if !e.Grows && kept > r.noise() && (median > leakFactor*float64(kept) || float64(final) > levelFactor*median) {
