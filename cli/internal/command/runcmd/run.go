@@ -48,8 +48,8 @@ EXAMPLES
   xbench run -quick -json | jq '.recommendation'   machine-readable output
 
 EXIT CODES
-  0    the run is complete, and no variant violated the contract
-  1    a variant violated the contract or crashed; the results so far are saved
+  0    the run is complete, and has no finding; an undecided endurance run is none
+  1    a variant violated the contract, crashed, grows or stalls; the results are saved
   2    invalid arguments or input file
   4    a problem with this machine, such as an unwritable folder or failed CPU pinning
   130  interrupted; the results so far are saved, and -resume continues`,
@@ -99,5 +99,8 @@ func run(ctx context.Context, inv *base.Invocation, f *runFlags, rec *result.Rec
 	// After an interruption somebody is waiting for the prompt, and where files
 	// cannot be written there is no place for plots.
 	draw := (err == nil || errors.Is(err, exit.ErrBroken)) && !cfg.Costs && f.plots
+	if exit.Code(err) != exit.Interrupted {
+		err = exit.Join(growthAndStalls(r.File.Run()), err)
+	}
 	return exit.Join(err, present(inv, out, r.File, draw))
 }
