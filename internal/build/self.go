@@ -21,7 +21,7 @@ const Devel = "(devel)"
 
 // Release names the newest release in CHANGELOG.md, and says whether these sources have changes beyond it.
 // Go knows no release for a clone, so this is a constant. A test compares it with the changelog.
-const Release = "0.9.0 with unreleased changes"
+const Release = "0.10.0 with unreleased changes"
 
 // SourceDir returns the folder of the xidlab sources from which this program was built, or "" if
 // that folder no longer exists.

@@ -82,7 +82,7 @@ func TestResult(t *testing.T) {
 		holds(t, run, testfile.Read(t, "result.json"))
 		writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
 		rewritten(t, run, result.Load)
-	}, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a")
+	}, "8fed4c3", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a", "894b85f9")
 }
 
 func TestCompressedResult(t *testing.T) {
@@ -105,6 +105,11 @@ func TestResultWithExclusion(t *testing.T) {
 	holds(t, load(t, "excluded-result.json", result.Load), testfile.Read(t, "excluded-result.json"))
 }
 
+func TestResultWithPattern(t *testing.T) {
+	unpack(t, "894b85f9")
+	holds(t, load(t, "pattern-result.json", result.Load), testfile.Read(t, "pattern-result.json"))
+}
+
 func TestEvidence(t *testing.T) {
 	for release, kinds := range map[string][]string{
 		"8fed4c3":  {"explore", "mistakes", "mutants", "check", "isolation", "selftest"},
@@ -115,6 +120,7 @@ func TestEvidence(t *testing.T) {
 		"e7292471": {"check"},
 		"a40abbea": {"explore", "check", "prediction"},
 		"5779202a": {"check"},
+		"894b85f9": {"check", "prediction"},
 	} {
 		eachRelease(t, func(t *testing.T) {
 			for _, kind := range kinds {
