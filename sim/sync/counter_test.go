@@ -7,7 +7,6 @@ import (
 	realsync "sync"
 	"testing"
 
-	"xidlab/internal/sched"
 	"xidlab/sim/sync"
 )
 
@@ -24,11 +23,7 @@ func TestCounter(t *testing.T) {
 		"counter; write plus1 | sum?":              ",data race",
 		"counter add; plus1 done | plus2 join sum": "3",
 	} {
-		for _, cfg := range []sched.Config{{}, {Strategy: sched.DFS, Bound: 3}} {
-			if got := outcomes(t, text, cfg); got != want {
-				t.Errorf("%s, by %v: got %q, want %q", text, cfg.Strategy, got, want)
-			}
-		}
+		hasOutcomes(t, text, want)
 	}
 	sameResults[realsync.Counter[int64], sync.Counter[int64]](t)
 	sameResults[realsync.Counter[float64], sync.Counter[float64]](t)

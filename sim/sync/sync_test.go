@@ -111,6 +111,15 @@ func outcomes(t *testing.T, text string, cfg sched.Config) string {
 	return strings.Join(slices.Sorted(maps.Keys(seen)), ",")
 }
 
+func hasOutcomes(t *testing.T, text, want string) {
+	t.Helper()
+	for _, cfg := range []sched.Config{{}, {Strategy: sched.DFS, Bound: 3}} {
+		if got := outcomes(t, text, cfg); got != want {
+			t.Errorf("%s, by %v: got %q, want %q", text, cfg.Strategy, got, want)
+		}
+	}
+}
+
 func TestLitmus(t *testing.T) {
 	const waiters = "; lock await unlock | lock await unlock | lock write unlock "
 	for text, want := range map[string]string{
@@ -148,11 +157,7 @@ func TestLitmus(t *testing.T) {
 		"; or write | word?":                     ",data race",
 		"; or | peek":                            "data race",
 	} {
-		for _, cfg := range []sched.Config{{}, {Strategy: sched.DFS, Bound: 3}} {
-			if got := outcomes(t, text, cfg); got != want {
-				t.Errorf("%s, by %v: got %q, want %q", text, cfg.Strategy, got, want)
-			}
-		}
+		hasOutcomes(t, text, want)
 	}
 }
 
