@@ -70,12 +70,14 @@ func TestCheckIsolationInputs(t *testing.T) {
 	const garbage = `{"type": "ok", "value": [["r", "\u001b[2J<b>", 1]]}`
 	packed := gzipped(t, "\ufeff"+garbage)
 	dir := inDir(t, map[string]string{
-		"h.json.gz": packed,
-		"cut.gz":    packed[:len(packed)-9],
-		"zeros.gz":  gzipped(t, string(make([]byte, 1<<20))),
-		"twice":     `{"type": "ok", "value": [["w", "\u001b", 1], ["w", "\u001b", 1]]}`,
-		"other.edn": testfile.Read(t, "../../../harness/internal/isolation/testdata/jepsen/other-ops.edn"),
-		"skip.edn":  "{:type :ok, :value [[:w 1 2]]}\n{:type :ok, :f :cas, :value [2 3]}",
+		"h.json.gz":   packed,
+		"cut.gz":      packed[:len(packed)-9],
+		"zeros.gz":    gzipped(t, string(make([]byte, 1<<20))),
+		"twice":       `{"type": "ok", "value": [["w", "\u001b", 1], ["w", "\u001b", 1]]}`,
+		"other.edn":   testfile.Read(t, "../../../harness/internal/isolation/testdata/jepsen/other-ops.edn"),
+		"table.txt":   "0\t:invoke\t:txn\t[[:append 3 1]]\n",
+		"nemesis.txt": ":nemesis  :info  :start  nil\n",
+		"skip.edn":    "{:type :ok, :value [[:w 1 2]]}\n{:type :ok, :f :cas, :value [2 3]}",
 	})
 	stdin, err := os.Open(filepath.Join(dir, "h.json.gz"))
 	if err != nil {
@@ -94,6 +96,8 @@ func TestCheckIsolationInputs(t *testing.T) {
 		{"cut.gz", exit.Usage, "cut.gz: the compressed file is truncated"},
 		{"zeros.gz", exit.Usage, "or a Jepsen history in EDN or JSON"},
 		{"other.edn", exit.Usage, "other.edn:4:1: these operations are not those that process 1 invoked in line 3"},
+		{"table.txt", exit.Usage, "check the history.edn that Jepsen stores beside it"},
+		{"nemesis.txt", exit.Usage, "check the history.edn"},
 		{"twice", exit.Usage, `version 1 of \x1b is also written`},
 		{"skip.edn", exit.Inconclusive, "UNDECIDED\n  skipped: 1 client operation whose :value is not a transaction, the first on line 2\n  undecided: "},
 	} {

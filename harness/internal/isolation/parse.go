@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,7 +28,11 @@ func (e *SyntaxError) Error() string {
 
 const maxDepth = 1000 // collections inside each other
 
-const notHistory = "expected %q in the first line, or a Jepsen history in EDN or JSON"
+const notHistory = "expected %q in the first line, or a Jepsen history in EDN or JSON, such as history.edn"
+
+// jepsenTable matches the first line of Jepsen's history.txt, whose columns are the process, the type and the function.
+// An index or a time may precede them.
+var jepsenTable = regexp.MustCompile(`\A(\d+[ \t]+)*(\d+|:nemesis)[ \t]+:(invoke|ok|fail|info)\s`)
 
 // Read reads a history in the text form or in Jepsen's EDN or JSON (see ReadEDN); file is the
 // name used in errors. Errors in the contents are of type *SyntaxError. A returned history is
@@ -43,6 +48,8 @@ func Read(file string, r io.Reader) (*History, error) {
 	case len(head) == 0:
 	case head[0] == 0:
 		return nil, &SyntaxError{file, 1, 1, fmt.Sprintf(notHistory, textMagic)}
+	case jepsenTable.Match(head):
+		return nil, &SyntaxError{file, 1, 1, "this is Jepsen's table for people: check the history.edn that Jepsen stores beside it"}
 	case bytes.HasPrefix(head, []byte("# ")): // a comment of the text form
 	case bytes.ContainsAny(head[:1], "{[(;#"):
 		return ReadEDN(file, b)
