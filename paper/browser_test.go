@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/internal/outfile"
 	"xidlab/internal/test/testfile"
 )
 
@@ -69,6 +70,9 @@ func TestPrinted(t *testing.T) {
 	at := filepath.Join(t.TempDir(), "paper.pdf")
 	if err := printPage(context.Background(), *withBrowser, made, at); err != nil {
 		t.Fatal(err)
+	}
+	if err := outfile.PaperPDF.Check(at); err != nil {
+		t.Errorf("the paper could not be printed again: %v", err)
 	}
 	pdf := []byte(testfile.Read(t, at))
 	if n := pagesOf(pdf); n < 8 || n > 12 {

@@ -15,6 +15,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -28,7 +29,8 @@ import (
 	"strings"
 	"syscall"
 
-	"xidlab/internal/atomicfile"
+	"xidlab/internal/exit"
+	"xidlab/internal/outfile"
 )
 
 // Exit codes: those of xbench.
@@ -74,7 +76,7 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 	case errors.As(err, &c):
 		return c.code
 	}
-	return exitEnvironment
+	return exit.Code(err)
 }
 
 func command(ctx context.Context, args []string, stdout, stderr io.Writer) error {
@@ -114,6 +116,9 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 	}
 	if !*measure && (*anew || *long || *only != "") {
 		return &coded{exitUsage, errors.New("-anew, -long and -only require -measure")}
+	}
+	if err := cmp.Or(outfile.PaperHTML.Check(*html), outfile.PaperPDF.Check(*pdf)); err != nil {
+		return err
 	}
 	here, err := os.Getwd()
 	if err != nil {
@@ -205,7 +210,7 @@ func printed(ctx context.Context, out *outcome, root, html, pdf, chromium string
 		return &coded{exitUsage, err}
 	}
 	if html != "" {
-		if err := atomicfile.Write(html, content); err != nil {
+		if err := outfile.PaperHTML.Write(html, content); err != nil {
 			return err
 		}
 	}

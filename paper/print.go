@@ -24,6 +24,8 @@ import (
 	"github.com/yuin/goldmark/v2/extension"
 	"github.com/yuin/goldmark/v2/parser"
 	ghtml "github.com/yuin/goldmark/v2/renderer/html"
+
+	"xidlab/internal/outfile"
 )
 
 //go:embed print.css
@@ -221,7 +223,7 @@ func printPage(ctx context.Context, chromium string, content []byte, pdf string)
 	if err != nil {
 		return &coded{exitEnvironment, fmt.Errorf("%s printed nothing: %w", chromium, err)}
 	}
-	return os.WriteFile(pdf, data, 0o644)
+	return outfile.PaperPDF.Write(pdf, data)
 }
 
 // headless runs the browser, and returns what it prints.

@@ -14,9 +14,9 @@ import (
 
 	"xidlab/harness/result"
 	ranking "xidlab/harness/verdict"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/evidence"
 	"xidlab/internal/measured"
+	"xidlab/internal/outfile"
 )
 
 // A store is the results that the texts speak of: runs of one machine, and evidence, which
@@ -145,7 +145,7 @@ func (s *store) writeBench(dir string, stdout io.Writer) error {
 			return err
 		}
 		to := filepath.Join(dir, path.Base(baseOf(f.path))+".bench")
-		if err := atomicfile.Write(to, text.Bytes()); err != nil {
+		if err := outfile.Bench.Write(to, text.Bytes()); err != nil {
 			return err
 		}
 		fmt.Fprintln(stdout, to)

@@ -232,6 +232,8 @@ func TestCommand(t *testing.T) {
 	check(0, "20260102T030405Z-2.bench", "-bench", t.TempDir())
 	check(2, "-bench only writes", "-bench", "x", "-check")
 	check(2, `no result named "everything"`, "-measure", "-only", "everything")
+	check(2, "would change a file that is not", "-html", "go.mod")
+	check(2, "would change a file that is not", "-pdf", "go.mod")
 	check(0, "", "-html", "paper.html")
 	figures, err := filepath.Glob("paper/figures/*.svg")
 	if err != nil || len(figures) == 0 {

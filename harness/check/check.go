@@ -96,6 +96,9 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := cfg.checkKept(); err != nil {
+		return nil, err
+	}
 	if cfg.Started != nil {
 		cfg.Started()
 	}

@@ -15,8 +15,8 @@ import (
 	"xidlab/harness/check/internal/stress"
 	"xidlab/harness/internal/workload"
 	"xidlab/harness/trace"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
+	"xidlab/internal/outfile"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testtext"
 	"xidlab/variants"
@@ -95,7 +95,7 @@ func TestFailedRecordingDoesNotPass(t *testing.T) {
 	testfile.Write(t, "hung.txt", "xidlab history 1\nxids ordered\n0 1 2 Begin() = 1\n0 3 - Commit(1)\n")
 	expect("hung.txt", exit.OK, "PASS")
 	h, err := history.ReadFile("hung.txt")
-	if err != nil || atomicfile.Create("hung.history", h.WriteBinary) != nil {
+	if err != nil || outfile.History.Create("hung.history", h.WriteBinary) != nil {
 		t.Fatal("cannot write the recording: ", err)
 	}
 	expect("hung.history", exit.Inconclusive, "NO VERDICT: in hung.history, Commit(1) never returned")

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"time"
@@ -14,10 +15,10 @@ import (
 	"xidlab/harness/check/internal/history"
 	"xidlab/harness/check/internal/linear"
 	"xidlab/harness/check/internal/stress"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/limit"
+	"xidlab/internal/outfile"
 )
 
 // historyExt is the extension of recordings.
@@ -169,9 +170,28 @@ func saveInto(dir string) func(stress.Cell, *history.History) error {
 	n := 0
 	return func(c stress.Cell, h *history.History) error {
 		n++
-		return atomicfile.Create(filepath.Join(dir, fmt.Sprintf("%s-%04d%s", baseName(c), n, historyExt)), h.WriteBinary)
+		return outfile.History.Create(filepath.Join(dir, fmt.Sprintf("%s-%04d%s", baseName(c), n, historyExt)), h.WriteBinary)
 	}
 }
+
+// checkKept refuses a folder for the recordings in which a file of another kind has a name that saveInto may give.
+func (c *Config) checkKept() error {
+	entries, _ := os.ReadDir(c.Recordings) // the first recording creates the folder, or says why it cannot
+	for _, v := range c.Variants {
+		prefix := baseName(stress.Cell{Manager: v.Name})
+		for _, e := range entries {
+			if !strings.HasPrefix(e.Name(), prefix) || !numberedHistory.MatchString(e.Name()) {
+				continue
+			}
+			if err := outfile.History.Check(filepath.Join(c.Recordings, e.Name())); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+var numberedHistory = regexp.MustCompile(`-\d{4,}\` + historyExt + `$`)
 
 // writeProof shows a proof and writes it as JSON and as a page, and the history
 // that it is about, if that is no file yet. What is shown is shown even if nothing
@@ -182,10 +202,10 @@ func (o Output) writeProof(stem string, v *linear.Violation, h *history.History)
 		return nil
 	}
 	file := filepath.Join(o.Dir, stem)
-	err := cmp.Or(atomicfile.Create(file+".json", v.WriteJSON), atomicfile.Create(file+".html", v.WriteHTML))
+	err := cmp.Or(outfile.Proof.Create(file+".json", v.WriteJSON), outfile.ViolationPage.Create(file+".html", v.WriteHTML))
 	written := file + ".html shows it"
 	if err == nil && h != nil {
-		err = atomicfile.Create(file+historyExt, h.WriteBinary)
+		err = outfile.History.Create(file+historyExt, h.WriteBinary)
 		if linear.Check(h).Violation == nil { // a panic or a blocked call
 			written += fmt.Sprintf("; %s has the history up to the violation", file+historyExt)
 		} else {

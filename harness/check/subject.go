@@ -17,10 +17,10 @@ import (
 	"xidlab/core/coretest"
 	"xidlab/harness/check/internal/scale"
 	"xidlab/harness/check/internal/stress"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/calllog"
 	"xidlab/internal/inspect"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/outfile"
 	"xidlab/variants"
 )
 
@@ -122,7 +122,7 @@ func (s *subject) keepSuite() error {
 		return nil
 	}
 	path := filepath.Join(s.Dir, strings.ReplaceAll(s.variant.Name, "/", "-")+"-conformance.txt")
-	err := atomicfile.Create(path, func(w io.Writer) (err error) {
+	err := outfile.SuiteFailures.Create(path, func(w io.Writer) (err error) {
 		for _, f := range s.suite.Failures {
 			_, err = fmt.Fprintf(w, "FAIL %s\n%s\n\n", f.Check, f.Text)
 		}

@@ -1,7 +1,7 @@
 package gate
 
 import (
-	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -11,8 +11,8 @@ import (
 	"regexp"
 
 	"xidlab/harness/gate/internal/experiment"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/format"
+	"xidlab/internal/outfile"
 )
 
 // stepSummaryLimit is below the 1 MiB at which GitHub drops a step summary. The rest is for later
@@ -21,14 +21,24 @@ const stepSummaryLimit = 1_000_000
 
 var sampleFiles = [2]string{experiment.A: "base.txt", experiment.B: "work.txt"}
 
+// CheckOutputs returns a usage error if a report or the samples would change a file of another kind. [Run] never changes
+// such a file, but finds it only after measuring.
+func (c *Config) CheckOutputs() error {
+	err := cmp.Or(outfile.JUnit.Check(c.JUnit), outfile.Summary.Check(c.Summary))
+	if c.Samples == "" {
+		return err
+	}
+	for _, name := range sampleFiles {
+		err = cmp.Or(err, outfile.Samples.Check(filepath.Join(c.Samples, name)))
+	}
+	return err
+}
+
 // report writes the result in every form that is asked for. The table leaves out the first notes,
 // which the log already has.
 func (c *Config) report(r *experiment.Result, logged int) (err error) {
 	if c.JUnit != "" {
-		var text bytes.Buffer
-		if err = r.WriteJUnit(&text); err == nil {
-			err = atomicfile.Write(c.JUnit, text.Bytes())
-		}
+		err = outfile.JUnit.Replace(c.JUnit, r.WriteJUnit)
 	}
 	if err := errors.Join(err, removeSections(c.Summary, earlierError), appendSummary(c.Summary, r.WriteMarkdownWithin)); err != nil {
 		return err
@@ -50,7 +60,7 @@ func (c *Config) report(r *experiment.Result, logged int) (err error) {
 func (c *Config) writeSamples(s *experiment.State) (err error) {
 	for side, name := range sampleFiles {
 		if c.Samples != "" && err == nil {
-			err = atomicfile.Create(filepath.Join(c.Samples, name), func(w io.Writer) error { return s.WriteSamples(w, experiment.Side(side)) })
+			err = outfile.Samples.Create(filepath.Join(c.Samples, name), func(w io.Writer) error { return s.WriteSamples(w, experiment.Side(side)) })
 		}
 	}
 	return err
@@ -63,12 +73,12 @@ func appendSummary(name string, write func(w io.Writer, room int) error) error {
 	if name == "" {
 		return nil
 	}
-	file, err := os.OpenFile(name, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o666)
+	file, err := outfile.Summary.Append(name)
 	if err != nil {
 		return err
 	}
 	room := math.MaxInt
-	if info, err := file.Stat(); err == nil && isStepSummary(name) {
+	if info, err := os.Stat(name); err == nil && isStepSummary(name) {
 		room = stepSummaryLimit - int(info.Size())
 	}
 	return errors.Join(write(file, room), file.Close())
@@ -84,8 +94,9 @@ var (
 
 // removeSections leaves a step summary alone: each step has a new one, so what it holds is current.
 func removeSections(summary string, sections *regexp.Regexp) error {
-	if text := readRegular(summary); !isStepSummary(summary) && sections.Match(text) {
-		return atomicfile.Write(summary, sections.ReplaceAll(text, nil))
+	text, _ := outfile.Summary.Read(summary) // a file that is no summary has no sections
+	if !isStepSummary(summary) && sections.Match(text) {
+		return outfile.Summary.Write(summary, sections.ReplaceAll(text, nil))
 	}
 	return nil
 }
@@ -104,17 +115,4 @@ func Withdraw(junit, summary, cause string) error {
 }
 
 // removeJUnit removes the file if it is a report of the gate.
-func removeJUnit(file string) error {
-	if bytes.Contains(readRegular(file), []byte(`<testsuite name="xbench gate"`)) {
-		return os.Remove(file)
-	}
-	return nil
-}
-
-// readRegular returns nil unless the file is a readable regular one, unlike /dev/stdout.
-func readRegular(file string) (data []byte) {
-	if info, err := os.Lstat(file); err == nil && info.Mode().IsRegular() {
-		data, _ = os.ReadFile(file)
-	}
-	return data
-}
+func removeJUnit(file string) error { return outfile.JUnit.Remove(file) }

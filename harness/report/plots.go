@@ -13,11 +13,11 @@ import (
 	"xidlab/harness/report/sheet"
 	"xidlab/harness/result"
 	"xidlab/harness/verdict"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
+	"xidlab/internal/outfile"
 )
 
 // A PlotConfig says what to draw. Its fields are the flags of xbench plot.
@@ -42,6 +42,9 @@ func (f *plotting) selects() bool { return f.Variants != nil || f.Mode != "" }
 // Plot writes plots, a slide or a CSV table.
 func (s *Stored) Plot(cfg PlotConfig) error {
 	f, files := &plotting{cfg, s}, cfg.Files
+	if err := f.checkOut(); err != nil {
+		return err
+	}
 	if len(files) == 0 {
 		newest, err := result.Newest(f.Dir)
 		if err != nil {
@@ -81,6 +84,15 @@ func (s *Stored) Plot(cfg PlotConfig) error {
 	return f.drawAll(files, runs, f.Out)
 }
 
+// checkOut refuses a single file of another kind before anything is read or drawn.
+func (f *plotting) checkOut() error {
+	kinds := map[string]outfile.Kind{".csv": outfile.Table, ".pdf": outfile.PDF, ".png": outfile.PNG, ".svg": outfile.SVG}
+	if kind, ok := kinds[f.extension()]; ok {
+		return kind.Check(f.Out)
+	}
+	return nil
+}
+
 // drawAll draws all pictures of the files, and prints their tables.
 func (f *plotting) drawAll(files []string, runs []*measured.Run, dir string) error {
 	for i, r := range runs {
@@ -93,7 +105,7 @@ func (f *plotting) drawAll(files []string, runs []*measured.Run, dir string) err
 		}
 		paths, err := plot.Write(plot.Charts(r), stem)
 		if err != nil {
-			return exit.EnvironmentError(err)
+			return err
 		}
 		if len(paths) == 0 {
 			return exit.UsageError(errors.New(files[i] + " has no measurements to plot"))
@@ -122,8 +134,8 @@ func (f *plotting) writeTable(runs []*measured.Run) error {
 	if table == nil {
 		return exit.UsageError(errors.New("the run has no measurements: continue it with xbench run -resume"))
 	}
-	if err := atomicfile.Write(f.Out, table); err != nil {
-		return exit.EnvironmentError(err)
+	if err := outfile.Table.Write(f.Out, table); err != nil {
+		return err
 	}
 	fmt.Fprintln(f.Log, f.Out)
 	return nil
@@ -170,7 +182,7 @@ func (f *plotting) drawOne(files []string, runs []*measured.Run) error {
 		f.note("for a " + slideShape + " slide, add -mode " + headlineMode)
 	}
 	if err := c.WriteFile(f.Out); err != nil {
-		return exit.EnvironmentError(err)
+		return err
 	}
 	if !legible {
 		f.note("the text is too small for a slide: select fewer variants with -variant, or measure fewer workloads")
@@ -212,10 +224,7 @@ func (f *plotting) writeAll(file string, charts []*plot.Chart) error {
 	for _, p := range paths {
 		fmt.Fprintln(f.Log, p)
 	}
-	if err != nil {
-		return exit.EnvironmentError(err)
-	}
-	return nil
+	return err
 }
 
 // load returns each run with the selections of -variant and -mode.

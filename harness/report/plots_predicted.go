@@ -21,7 +21,7 @@ func (f *plotting) drawPrediction(path string, file *evidence.File) error {
 		return f.writeAll(path, slides)
 	}
 	if err := slides[0].WriteFile(f.Out); err != nil {
-		return exit.EnvironmentError(err)
+		return err
 	}
 	fmt.Fprintln(f.Log, f.Out)
 	return nil

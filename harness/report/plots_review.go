@@ -8,11 +8,11 @@ import (
 	"xidlab/harness/report/plot"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scaling"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/internal/outfile"
 )
 
 // WriteSlides writes one or more slides into a PDF file.
@@ -21,7 +21,7 @@ func WriteSlides(path string, slides []*plot.Chart) error {
 	if err != nil {
 		return err
 	}
-	return atomicfile.Write(path, data)
+	return outfile.PDF.Write(path, data)
 }
 
 // drawReview writes the slides of a run, and that of the newest prediction beside its file.
@@ -36,7 +36,7 @@ func (f *plotting) drawReview(file string, r *measured.Run) error {
 		slides = append(slides, f.predictedSlide(beside[i], r)...)
 	}
 	if err := WriteSlides(f.Out, slides); err != nil {
-		return exit.EnvironmentError(err)
+		return err
 	}
 	fmt.Fprintln(f.Log, f.Out)
 	return nil

@@ -38,6 +38,9 @@ func Create(dir string, run measured.Run) (*Recorder, error) {
 	}
 	for name := NameOf(run.Started, ""); ; name.n++ {
 		base := filepath.Join(folder, name.String())
+		if info, err := os.Stat(base + jsonExt); err == nil && !info.IsDir() {
+			continue // a result may lack its .bench file
+		}
 		// Claim the name: two runs may start within a second. The JSON file,
 		// the one that counts, only ever appears as a whole.
 		f, err := os.OpenFile(base+benchExt, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666)

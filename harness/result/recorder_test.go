@@ -186,6 +186,15 @@ func TestUnwritable(t *testing.T) {
 	}
 }
 
+func TestCreateKeepsAFileOfItsName(t *testing.T) {
+	run, dir := sampleRun(), t.TempDir()
+	taken := filepath.Join(dir, run.Env.Fingerprint(), NameOf(run.Started, "").String()+jsonExt)
+	testfile.Write(t, taken, "{}")
+	if _, err := Create(dir, run); err != nil || testfile.Read(t, taken) != "{}" {
+		t.Errorf("%v; the file is now %.40q", err, testfile.Read(t, taken))
+	}
+}
+
 // TestNoRowsYet: to readers in other languages, no rows are an empty list.
 func TestNoRowsYet(t *testing.T) {
 	run := sampleRun()

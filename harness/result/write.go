@@ -7,6 +7,7 @@ import (
 
 	"xidlab/internal/atomicfile"
 	"xidlab/internal/measured"
+	"xidlab/internal/outfile"
 	"xidlab/internal/textfile"
 )
 
@@ -31,7 +32,7 @@ func write(r *measured.Run, base string) error {
 	if err := WriteBench(&bench, r); err != nil {
 		return fmt.Errorf("encode results: %w", err)
 	}
-	if err := atomicfile.Write(base+benchExt, []byte(bench.String())); err != nil {
+	if err := outfile.Bench.Write(base+benchExt, []byte(bench.String())); err != nil {
 		return err
 	}
 	return atomicfile.Write(base+jsonExt, append(raw, '\n'))

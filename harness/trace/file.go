@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"xidlab/harness/internal/wire"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/limit"
+	"xidlab/internal/outfile"
 )
 
 // The file format, version 1. All integers are unsigned varints of
@@ -238,7 +238,7 @@ func WriteFile(name string, t *Trace) error {
 	if err := t.Validate(); err != nil {
 		return fmt.Errorf("trace: not written: %w", err)
 	}
-	if err := atomicfile.WritePerm(name, 0o600, t.encode); err != nil {
+	if err := outfile.Trace.WritePerm(name, 0o600, t.encode); err != nil {
 		return fmt.Errorf("trace: %w", err)
 	}
 	return nil

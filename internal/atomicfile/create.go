@@ -3,8 +3,6 @@ package atomicfile
 import (
 	"bytes"
 	"io"
-	"os"
-	"path/filepath"
 )
 
 // Replace is [Write] for the bytes that write produces.
@@ -14,12 +12,4 @@ func Replace(name string, write func(io.Writer) error) error {
 		return err
 	}
 	return Write(name, b.Bytes())
-}
-
-// Create is [Replace], but also creates missing folders.
-func Create(name string, write func(io.Writer) error) error {
-	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-		return err
-	}
-	return Replace(name, write)
 }

@@ -130,13 +130,7 @@ EXIT CODES
 The help of each command says what its codes mean.`,
 		FlagSet: flagset.New("xbench"),
 	}
-	root.Subcommands = []*flagset.Command{
-		listcmd.Command(inv), listcmd.EnvCommand(inv), runcmd.Command(inv), predictcmd.Command(inv),
-		gatecmd.Command(inv), explorecmd.Command(inv), explorecmd.MutantsCommand(inv), checkcmd.Command(inv),
-		importcmd.Command(inv), plotcmd.Command(inv), reportcmd.Command(inv), comparecmd.Command(inv),
-		listcmd.VersionCommand(inv),
-	}
-	root.Subcommands = append(root.Subcommands, helpCommand(inv, root))
+	root.Subcommands = append(commands(inv), helpCommand(inv, root))
 	at := "xbench"
 	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		at += " " + args[0]
@@ -160,6 +154,15 @@ The help of each command says what its codes mean.`,
 	}
 	inv.WriteVerdict()
 	return exit.Code(err)
+}
+
+func commands(inv *base.Invocation) []*flagset.Command {
+	return []*flagset.Command{
+		listcmd.Command(inv), listcmd.EnvCommand(inv), runcmd.Command(inv), predictcmd.Command(inv),
+		gatecmd.Command(inv), explorecmd.Command(inv), explorecmd.MutantsCommand(inv), checkcmd.Command(inv),
+		importcmd.Command(inv), plotcmd.Command(inv), reportcmd.Command(inv), comparecmd.Command(inv),
+		listcmd.VersionCommand(inv),
+	}
 }
 
 func helpCommand(inv *base.Invocation, root *flagset.Command) *flagset.Command {

@@ -202,7 +202,7 @@ func TestBadInput(t *testing.T) {
 		{"run -duration 10", exit.Usage, `give a number with a unit, such as 30s`},
 		{"run -workload txn -pace 1x", exit.Usage, `no trace is replayed; add -trace FILE`},
 		{"-quick", exit.Usage, `flags come after the command`},
-		{"import pg-csvlog " + notLog + " -o " + dir + "/./x.csv", exit.Usage, `would replace an input log`},
+		{"import pg-csvlog " + notLog + " -o " + dir + "/./x.csv", exit.Usage, `would change an input`},
 		{"run -tread 1", exit.Usage, `unknown flag "tread": did you mean "threads"\?`},
 		{"run -endure 5", exit.Usage, `want a duration`},
 		{"run -goroutines 0", exit.Usage, `from 1 to`},

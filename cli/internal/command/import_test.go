@@ -56,9 +56,11 @@ func TestImportKeepsTextInert(t *testing.T) {
 	}
 }
 
+const oldTrace = "xidtrace\x01old"
+
 func TestImportedTraceIsPrivate(t *testing.T) {
 	output := filepath.Join(t.TempDir(), "a.trace")
-	testfile.Write(t, output, "old")
+	testfile.Write(t, output, oldTrace)
 	succeed(t, "import", logs+"savepoint-error.csv", "-o", output)
 	if info, err := os.Stat(output); err != nil || runtime.GOOS != "windows" && info.Mode() != 0o600 {
 		t.Errorf("%v, %v", info, err)
@@ -67,7 +69,7 @@ func TestImportedTraceIsPrivate(t *testing.T) {
 
 func TestFailedImportKeepsTheOutput(t *testing.T) {
 	output := filepath.Join(t.TempDir(), "old.trace")
-	testfile.Write(t, output, "old")
+	testfile.Write(t, output, oldTrace)
 	if code, _, log := command(t, "import", logs+"long-statement.csv.gz", "-max-record", "1", "-o", output); code != exit.Usage || !strings.Contains(log, "limit of 1 MiB; raise -max-record") {
 		t.Errorf("exit code %d: %s", code, log)
 	}
@@ -82,7 +84,7 @@ func TestFailedImportKeepsTheOutput(t *testing.T) {
 	if code, _, log := testInvocation(nil, nil).capture(ctx, "import", "-", "-o", output); code != exit.Interrupted {
 		t.Errorf("while standard input blocks: exit code %d: %s", code, log)
 	}
-	if got := testfile.Read(t, output); got != "old" {
+	if got := testfile.Read(t, output); got != oldTrace {
 		t.Errorf("the output was replaced by %q", got)
 	}
 }

@@ -134,7 +134,7 @@ func TestValidate(t *testing.T) {
 	out, _ := succeed(t, strings.Fields("predict -variant epoch -validate run.json -fit new/my.json")...)
 	contains(t, strings.Join(strings.Fields(out), " "), "result file: median error over 1 case ≤ 25.0 % 9.1 % met", "shop is unknown", "mine is unknown", "transfer varied 5.0×")
 	succeed(t, strings.Fields("predict -variant epoch -machine new/my.json -save=")...)
-	refuses(t, exit.Usage, "would replace a file", strings.Fields("predict -validate run.json -fit run.json")...)
+	refuses(t, exit.Usage, "would change a file that is not a machine profile", strings.Fields("predict -validate run.json -fit run.json")...)
 
 	if code, out, _ := command(t, "predict", "-validate", "-seed", "2"); code != exit.Failed || !strings.Contains(out, "MISSED") {
 		t.Errorf("exit code %d\n%s", code, out)

@@ -43,6 +43,12 @@ func TestRunResume(t *testing.T) {
 		t.Fatal(err)
 	}
 	text = strings.Replace(string(raw), `"partial":false`, `"partial":true`, 1)
+	for _, beside := range []string{"run.bench", "run.html", "run-slides.pdf"} {
+		folder := t.TempDir()
+		testfile.Write(t, filepath.Join(folder, "run.json"), strings.Replace(text, `"-plots=false",`, "", 1))
+		testfile.Write(t, filepath.Join(folder, beside), usersLog)
+		refuses(t, exit.Usage, beside+`" would change`, "run", "-resume", filepath.Join(folder, "run.json"))
+	}
 	for name, c := range map[string]struct {
 		from, to, want string
 		code           int

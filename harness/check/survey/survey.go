@@ -21,12 +21,12 @@ import (
 	"xidlab/harness/internal/isolation"
 	"xidlab/harness/internal/levels"
 	"xidlab/harness/mvcc"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/outfile"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -162,9 +162,9 @@ func writeAnomalies(out io.Writer, dir, stem string, v *isolation.Verdict, anoma
 		}
 	}
 	file = filepath.Join(dir, stem)
-	err = atomicfile.Create(file+".html", func(w io.Writer) error { return v.WriteHTML(w, anomalies) })
+	err = outfile.ViolationPage.Create(file+".html", func(w io.Writer) error { return v.WriteHTML(w, anomalies) })
 	if err == nil && history {
-		err = atomicfile.Create(file+".txt", v.History.WriteText)
+		err = outfile.Transactions.Create(file+".txt", v.History.WriteText)
 	}
 	if err != nil {
 		return "", exit.EnvironmentError(fmt.Errorf("the violation above could not be written: %w", err))

@@ -3,7 +3,6 @@
 package search
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -15,10 +14,10 @@ import (
 	"strings"
 
 	"xidlab/harness/explore"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/mutation/mutant"
+	"xidlab/internal/outfile"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -51,12 +50,11 @@ func (fs *failures) write(f *failure) {
 		base += fmt.Sprintf("-%08x", crc32.ChecksumIEEE(f.file))
 		f.written = "saved     " + format.Line(base) + ".json is replayed first from now on; commit it with the fix\n"
 	} else {
-		var page bytes.Buffer
 		f.report.Replay += " -replay " + base + ".json"
 		f.written = "page      " + format.Line(base) + ".html has every step\n"
-		err = cmp.Or(err, readable(f.report).WriteHTML(&page), atomicfile.Write(base+".html", page.Bytes()))
+		err = cmp.Or(err, outfile.ViolationPage.Replace(base+".html", readable(f.report).WriteHTML))
 	}
-	if err := cmp.Or(err, atomicfile.Write(base+".json", f.file)); err != nil {
+	if err := cmp.Or(err, outfile.Schedule.Write(base+".json", f.file)); err != nil {
 		f.report.Replay, f.written, fs.Unwritten = "", "", cmp.Or(fs.Unwritten, err)
 	}
 }

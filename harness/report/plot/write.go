@@ -8,12 +8,20 @@ import (
 	"strings"
 	"sync"
 
-	"xidlab/internal/atomicfile"
+	"xidlab/internal/outfile"
 )
 
 // Write draws charts into the files BASE-NAME.svg and BASE-NAME.png, replacing each atomically, and
-// returns their paths. After an error, the files already written remain.
+// returns their paths. It writes nothing if one of them is a file of another kind. After any other
+// error, the files already written remain.
 func Write(charts []*Chart, base string) (paths []string, err error) {
+	for _, c := range charts {
+		for _, format := range formats {
+			if err := fileKinds[format].Check(c.path(base, format)); err != nil {
+				return nil, err
+			}
+		}
+	}
 	written, errs := make([][]string, len(charts)), make([]error, len(charts))
 	workers := min(runtime.GOMAXPROCS(0), 8) // each holds an image in memory
 	var wg sync.WaitGroup
@@ -21,7 +29,7 @@ func Write(charts []*Chart, base string) (paths []string, err error) {
 		wg.Go(func() {
 			for i := first; i < len(charts); i += workers {
 				for _, format := range formats {
-					path := base + "-" + charts[i].Name + "." + format
+					path := charts[i].path(base, format)
 					if errs[i] = charts[i].WriteFile(path); errs[i] != nil {
 						return
 					}
@@ -34,6 +42,8 @@ func Write(charts []*Chart, base string) (paths []string, err error) {
 	return slices.Concat(written...), cmp.Or(errs...)
 }
 
+func (c *Chart) path(base, format string) string { return base + "-" + c.Name + "." + format }
+
 // WriteFile draws the chart into a file, which it replaces atomically. The file's extension selects
 // the format.
 func (c *Chart) WriteFile(path string) error {
@@ -41,8 +51,10 @@ func (c *Chart) WriteFile(path string) error {
 	if err != nil {
 		return err
 	}
-	return atomicfile.Write(path, data)
+	return fileKinds[formatOf(path)].Write(path, data)
 }
+
+var fileKinds = map[string]outfile.Kind{"svg": outfile.SVG, "png": outfile.PNG, "pdf": outfile.PDF}
 
 // IsFile reports whether the path has the extension of a plot file.
 func IsFile(path string) bool {

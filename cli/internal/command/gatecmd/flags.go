@@ -62,7 +62,7 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.BoolVar(&f.Fresh, "fresh", false, "do not resume an interrupted run")
 	fs.BoolVar(&f.JSON, "json", false, "write the result as JSON to the standard output instead of a table")
 	fs.StringVar(&f.JUnit, "junit", "", "write a JUnit report to `FILE`")
-	fs.StringVar(&f.Summary, "summary", os.Getenv("GITHUB_STEP_SUMMARY"), "append a Markdown summary to `FILE` (default: $GITHUB_STEP_SUMMARY)")
+	fs.StringVar(&f.Summary, "summary", os.Getenv("GITHUB_STEP_SUMMARY"), "append a summary to the Markdown `FILE` (default: $GITHUB_STEP_SUMMARY)")
 	fs.BoolVar(&f.Annotate, "annotate", os.Getenv("GITHUB_ACTIONS") == "true", "write GitHub annotations (default: true on GitHub Actions)")
 	fs.BoolVar(&f.selfTest, "self-test", false, "measure the gate's error rates on unchanged and slowed copies\n\tof the working tree")
 	fs.IntVar(&f.trials.Same, "runs", 3, "with -self-test: `N` unchanged runs")

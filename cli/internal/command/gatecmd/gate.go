@@ -2,6 +2,7 @@
 package gatecmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -19,6 +20,7 @@ import (
 	"xidlab/internal/build"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
+	"xidlab/internal/outfile"
 )
 
 const (
@@ -56,6 +58,9 @@ EXIT CODES
 `,
 		FlagSet: fs, Main: mainFlags, Groups: flagGroups,
 		Exec: flagset.NoArguments(func(ctx context.Context) error {
+			if err := cmp.Or(f.CheckOutputs(), outfile.SelfTest.Check(f.trials.File)); err != nil {
+				return err
+			}
 			if err := f.complete(ctx, inv, fs); err != nil {
 				return err
 			}

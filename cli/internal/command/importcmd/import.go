@@ -18,6 +18,7 @@ import (
 	"xidlab/harness/trace/pglog"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
+	"xidlab/internal/outfile"
 	"xidlab/internal/spill"
 )
 
@@ -70,10 +71,9 @@ EXIT CODES
 			return exit.UsageError(errors.New("no output file: add -o FILE.trace, or -dump to print the trace"))
 		case *maxRecord < 1 || *maxRecord > 4096:
 			return exit.UsageError(fmt.Errorf("-max-record %d: give 1 to 4096 MiB", *maxRecord))
-		case slices.ContainsFunc(files, func(file string) bool {
-			return sameFile(file, *output) || file == "-" && sameFile("/dev/stdin", *output)
-		}):
-			return exit.UsageError(fmt.Errorf("-o %s would replace an input log: give the trace another name", *output))
+		}
+		if err := outfile.Trace.Check(*output, inputPaths(files)...); err != nil {
+			return err
 		}
 		if *dump { // printing can block, so a signal must end the process
 			ctx = context.WithoutCancel(ctx)
@@ -100,7 +100,7 @@ EXIT CODES
 			return err
 		}
 		if err := trace.WriteFile(*output, t); err != nil {
-			return exit.EnvironmentError(err)
+			return err
 		}
 		_, err = fmt.Fprintf(words, "wrote %s; replay it with: xbench run -trace %s\n", *output, *output)
 		return err
@@ -172,9 +172,10 @@ func importLogs(ctx context.Context, options pglog.Options, files []string, show
 	}
 }
 
-// sameFile reports whether both exist and are one file.
-func sameFile(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+// inputPaths returns the files with a path for standard input, which a shell may have redirected from a file.
+func inputPaths(files []string) []string {
+	if slices.Contains(files, "-") {
+		return append(slices.Clip(files), "/dev/stdin")
+	}
+	return files
 }

@@ -7,26 +7,29 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/predict"
 	"xidlab/harness/predict/profile"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
+	"xidlab/internal/outfile"
 )
 
 // validate judges the model on the published measurements, and on the file if there is one.
 func validate(ctx context.Context, inv *base.Invocation, f *predictFlags, path string) error {
+	var inputs []string
+	if !slices.Contains(profile.Names(), f.machine) {
+		inputs = append(inputs, f.machine)
+	}
+	if err := outfile.Machine.Check(f.fit, inputs...); err != nil {
+		return err
+	}
 	file, err := newPrediction(inv, f, evidence.KindValidation)
 	if err != nil {
 		return err
-	}
-	if _, err := os.Stat(f.fit); err == nil {
-		if _, err := profile.Load(f.fit); err != nil {
-			return exit.UsageError(fmt.Errorf("-fit %s would replace a file that is not a profile: choose another name", f.fit))
-		}
 	}
 	if err := os.MkdirAll(filepath.Dir(f.fit), 0o777); err != nil {
 		return exit.EnvironmentError(fmt.Errorf("%w; choose another -fit", err))
@@ -40,7 +43,7 @@ func validate(ctx context.Context, inv *base.Invocation, f *predictFlags, path s
 	file.Validation, file.Designs = v, base.DesignsOf(inv.Variants)
 	err = presentPrediction(inv, f, file, func(w io.Writer) { render.Validation(w, v) })
 	if f.fit != "" {
-		if failed := atomicfile.Replace(f.fit, func(w io.Writer) error { return writeProfile(w, v.Run.Machine) }); failed != nil {
+		if failed := outfile.Machine.Replace(f.fit, func(w io.Writer) error { return writeProfile(w, v.Run.Machine) }); failed != nil {
 			err = exit.Join(err, exit.EnvironmentError(fmt.Errorf("%w; choose another -fit", failed)))
 		} else {
 			fmt.Fprintln(inv.Log, "profile ", f.fit)

@@ -13,12 +13,12 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/harness/report"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/evidence"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/inspect"
 	"xidlab/internal/measured"
+	"xidlab/internal/outfile"
 )
 
 // paperDir is where the results behind the paper lie.
@@ -55,13 +55,16 @@ EXIT CODES
 		if err != nil {
 			return err
 		}
-		write := report.WriteHTML
+		write, kind := report.WriteHTML, outfile.ReportHTML
 		switch strings.ToLower(filepath.Ext(*out)) {
 		case ".html", ".htm":
 		case ".md", ".markdown":
-			write = report.WriteMarkdown
+			write, kind = report.WriteMarkdown, outfile.ReportMarkdown
 		default:
 			return exit.UsageError(fmt.Errorf("-o %s: want a name that ends in .html or .md", *out))
+		}
+		if err := kind.Check(*out); err != nil {
+			return err
 		}
 		files, err := inv.Stored().Files(paths, base.ResultsDir, paperDir)
 		if err != nil {
@@ -82,8 +85,8 @@ EXIT CODES
 		if err != nil {
 			return exit.UsageError(err)
 		}
-		if err := atomicfile.Replace(*out, func(w io.Writer) error { return write(w, r) }); err != nil {
-			return exit.EnvironmentError(err)
+		if err := kind.Replace(*out, func(w io.Writer) error { return write(w, r) }); err != nil {
+			return err
 		}
 		var said []string
 		width := inv.Width(math.MaxInt) // a pipe gets each paragraph on one line

@@ -1,6 +1,7 @@
 package runcmd
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math"
@@ -16,6 +17,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/verdict/costs"
 	"xidlab/internal/measured"
+	"xidlab/internal/outfile"
 )
 
 // runFlags are the flags of xbench run. Those that need no parsing are in cfg.
@@ -108,7 +110,16 @@ func resumed(now *runFlags) (*result.Recorder, *runFlags, error) {
 		return nil, nil, fmt.Errorf("resume: %s was started with %q, which is not an xbench run command: start a new run", path, strings.Join(line, " "))
 	}
 	f.details = f.details || now.details
-	return rec, f, nil
+	return rec, f, checkBeside(rec, f.plots)
+}
+
+// checkBeside refuses a run if a file of another kind has the name of one that the run would write.
+func checkBeside(rec *result.Recorder, plots bool) error {
+	if err := outfile.Bench.Check(rec.BenchPath()); err != nil || !plots {
+		return err
+	}
+	stem := result.Stem(rec.JSONPath())
+	return cmp.Or(outfile.ReportHTML.Check(stem+".html"), outfile.PDF.Check(stem+"-slides.pdf"))
 }
 
 // parseRates reads a list of ops per second, such as "50000,200k,1.5M"; ascending,

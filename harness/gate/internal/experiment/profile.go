@@ -1,7 +1,6 @@
 package experiment
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"fmt"
@@ -20,6 +19,7 @@ import (
 
 	"xidlab/harness/gate/internal/benchsource"
 	"xidlab/harness/gate/internal/profdiff"
+	"xidlab/internal/outfile"
 )
 
 const (
@@ -147,9 +147,8 @@ func (e *Experiment) profile(ctx context.Context, b *Subject, plan profilePlan, 
 	var sides [2]profdiff.Side
 	dirs := map[string]bool{} // of the repository's code in the profiles
 	for side, p := range profiles {
-		var data bytes.Buffer
 		out.Files[side] = filepath.Join(dir, strings.Join([]string{name, sideNames[side], plan.kind, "pprof"}, "."))
-		if err := cmp.Or(p.Write(&data), os.WriteFile(out.Files[side], data.Bytes(), 0o666)); err != nil {
+		if err := outfile.Pprof.Replace(out.Files[side], p.Write); err != nil {
 			return nil, err
 		}
 		located := map[string]string{}

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/outfile"
 )
 
 // A SelfTest measures the gate's error rates by running it many times on two builds of the same
@@ -178,9 +178,9 @@ func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, i int, 
 
 // open opens the file for appending and reads what it has. A line that was cut off
 // by an interruption is removed.
-func (t *SelfTest) open() (out *os.File, records []Record, err error) {
+func (t *SelfTest) open() (out io.WriteCloser, records []Record, err error) {
 	if t.File == "" {
-		out, err = os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+		out, err = outfile.SelfTest.Append(os.DevNull)
 		return out, nil, err
 	}
 	h, records, whole, err := readRecords(t.File)
@@ -191,12 +191,9 @@ func (t *SelfTest) open() (out *os.File, records []Record, err error) {
 	if whole > 0 && (h.Key != want.Key || h.Rule != want.Rule || h.Budget != want.Budget || h.Slow != want.Slow || h.Long != want.Long || h.Machine != want.Machine) {
 		return nil, nil, fmt.Errorf("%s was recorded with another build, machine or setting: choose another file with -o", t.File)
 	}
-	f, err := os.OpenFile(t.File, os.O_CREATE|os.O_WRONLY, 0o666)
+	f, err := outfile.SelfTest.Append(t.File)
 	if err == nil {
-		err = f.Truncate(int64(whole))
-	}
-	if err == nil {
-		_, err = f.Seek(0, io.SeekEnd)
+		err = outfile.SelfTest.Truncate(t.File, whole)
 	}
 	if err == nil && whole == 0 {
 		err = json.NewEncoder(f).Encode(t.Header)
@@ -219,8 +216,11 @@ func ReadSelfTest(file string) (Header, []Record, error) {
 
 // readRecords also returns how many bytes are whole lines.
 func readRecords(file string) (h Header, records []Record, whole int, err error) {
-	data, err := os.ReadFile(file)
-	if err != nil && !errors.Is(err, os.ErrNotExist) {
+	if err := outfile.SelfTest.Check(file); err != nil {
+		return h, nil, 0, err
+	}
+	data, err := outfile.SelfTest.Read(file)
+	if err != nil {
 		return h, nil, 0, &host.Error{Err: err}
 	}
 	whole = bytes.LastIndexByte(data, '\n') + 1
@@ -228,8 +228,8 @@ func readRecords(file string) (h Header, records []Record, whole int, err error)
 	lines.Buffer(nil, 1<<24)
 	for n := 0; lines.Scan(); n++ {
 		if n == 0 {
-			if json.Unmarshal(lines.Bytes(), &h) != nil || h.Key == "" {
-				return h, nil, 0, fmt.Errorf("%s is not a self-test file: choose another file with -o", file)
+			if err := json.Unmarshal(lines.Bytes(), &h); err != nil {
+				return h, nil, 0, fmt.Errorf("%s:1 is damaged: %w", file, err)
 			}
 			continue
 		}

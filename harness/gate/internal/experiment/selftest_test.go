@@ -63,9 +63,11 @@ func TestRates(t *testing.T) {
 func TestSelfTestFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "x")
 	for content, want := range map[string]string{
-		"hello\n":                "is not a self-test file",
-		`{"key": "1"}` + "\n":    "was recorded with another build",
-		`{"key": "2"}` + "\n}\n": "x:2 is damaged",
+		"hello\n":             "is not a self-test file",
+		"hello":               "is not a self-test file",
+		`{"key": "2"}` + "\n": "is not a self-test file",
+		`{"schema":1,"key":"1","xbench":""}` + "\n":    "was recorded with another build",
+		`{"schema":1,"key":"2","xbench":""}` + "\n}\n": "x:2 is damaged",
 	} {
 		testfile.Write(t, file, content)
 		test := SelfTest{File: file, Header: Header{Key: "2"}}
