@@ -13,30 +13,40 @@ import (
 )
 
 // isPlotPNG recognises a plot by its pixels, because the file has no metadata. A plot has a white margin, and a title in
-// the ink of package plot.
+// the ink of package plot. A crowded slide shrinks both, so its size and a white first row must do.
 func isPlotPNG(c *content) bool {
 	const margin = 4
 	paper, ink := color.RGBA{0xff, 0xff, 0xff, 0xff}, color.RGBA{0x22, 0x22, 0x22, 0xff}
-	top := topOfPNG(c.head)
+	header, err := png.DecodeConfig(bytes.NewReader(c.head))
+	if err != nil {
+		return false
+	}
+	size := image.Pt(header.Width, header.Height)
+	top := topOfPNG(c.head, size)
 	if top == nil {
 		return false
 	}
-	titled := false
-	for y := range top.Rect.Dy() {
-		for x := range top.Rect.Dx() {
-			pixel := top.RGBAAt(x, y)
-			if min(x, y) < margin && pixel != paper {
-				return false
+	count := func(area image.Rectangle, of color.RGBA) (pixels int) {
+		for y := range area.Dy() {
+			for x := range area.Dx() {
+				if top.RGBAAt(x, y) == of {
+					pixels++
+				}
 			}
-			titled = titled || pixel == ink
 		}
+		return pixels
 	}
-	return titled
+	blank := func(width, height int) bool { return count(image.Rect(0, 0, width, height), paper) == width*height }
+	rows := top.Rect.Dy()
+	if size == image.Pt(1920, 1080) {
+		return blank(size.X, 1) && !blank(size.X, rows)
+	}
+	return blank(size.X, margin) && blank(margin, rows) && count(top.Rect, ink) > 0
 }
 
 // topOfPNG decodes only the first rows of an image, so a large one needs little memory. It returns nil unless the file
 // is laid out as Go writes an opaque image, with the pixels right after the header.
-func topOfPNG(file []byte) *image.RGBA {
+func topOfPNG(file []byte, size image.Point) *image.RGBA {
 	const (
 		mostRows, mostColumns = 128, 1 << 16
 
@@ -48,8 +58,7 @@ func topOfPNG(file []byte) *image.RGBA {
 
 		rgb = "\x08\x02\x00\x00\x00" // eight bits for each colour, and no interlacing
 	)
-	size, err := png.DecodeConfig(bytes.NewReader(file))
-	if err != nil || size.Width > mostColumns || len(file) < pixelsAt {
+	if size.X > mostColumns || len(file) < pixelsAt {
 		return nil
 	}
 	if string(file[formatAt:headerEnd]) != rgb || string(file[typeAt:pixelsAt]) != "IDAT" {
@@ -59,10 +68,10 @@ func topOfPNG(file []byte) *image.RGBA {
 	if err != nil {
 		return nil
 	}
-	rows := min(size.Height, mostRows)
+	rows := min(size.Y, mostRows)
 	var pixels bytes.Buffer
 	packer, _ := zlib.NewWriterLevel(&pixels, zlib.NoCompression) // the level is valid
-	_, err = io.CopyN(packer, z, int64(rows*(1+3*size.Width)))    // each row starts with its filter
+	_, err = io.CopyN(packer, z, int64(rows*(1+3*size.X)))        // each row starts with its filter
 	if err != nil || packer.Close() != nil {
 		return nil
 	}
