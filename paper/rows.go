@@ -106,7 +106,7 @@ func rowVerb(name, more string, eval func(r *measured.Row, f measured.Figures, c
 		if err != nil {
 			return value{}, fmt.Errorf("%s: %w", file.path, err)
 		}
-		figures := file.run.Figures(row)
+		figures := file.run.Index().Figures(row)
 		c.args = c.args[2:]
 		num, text, err := eval(row, figures, c, s)
 		if err == nil && len(c.args) > 0 {

@@ -52,8 +52,9 @@ func (f *figure) Data() (tables []*dataTable) {
 
 func dataOf(c *plot.Chart, head []string, rows [][]string) *dataTable {
 	t := &dataTable{Caption: literal(c.About() + ". ? marks an unreliable " + c.Points() + ".")}
+	series := c.Series()
 	for _, h := range head {
-		if name, _, _ := strings.Cut(h, " (hypothetical)"); slices.Contains(c.Series(), name) {
+		if name, _, _ := strings.Cut(h, " (hypothetical)"); slices.Contains(series, name) {
 			t.variant(name)
 			t.Columns[len(t.Columns)-1].Head += richText(h[len(name):])
 			continue

@@ -137,9 +137,7 @@ func (f File) kind() string {
 		if row.Variant == measured.Reference {
 			continue
 		}
-		if !slices.Contains(loads, row.Workload) {
-			loads = append(loads, row.Workload)
-		}
+		loads = append(loads, row.Workload)
 		if len(row.Responses) > 0 {
 			rates = "rates "
 		}
@@ -148,7 +146,7 @@ func (f File) kind() string {
 		}
 	}
 	slices.Sort(loads)
-	return "run " + rates + strings.Join(loads, " ")
+	return "run " + rates + strings.Join(slices.Compact(loads), " ")
 }
 
 // oneMachine refuses runs of several. Evidence may be of another machine: what is right

@@ -124,19 +124,21 @@ func (m *model) name(known []variants.Variant) {
 			continue
 		}
 		for i := range f.Run.Rows {
-			if v := f.Run.Rows[i].Variant; v != measured.Reference && !slices.Contains(seen, v) {
+			if v := f.Run.Rows[i].Variant; v != measured.Reference {
 				seen = append(seen, v)
 			}
 		}
 	}
+	seen = format.Distinct(seen, func(name string) string { return name })
 	for _, v := range known {
 		if i := slices.Index(seen, v.Name); i >= 0 {
 			m.variants = append(m.variants, v)
 			seen = slices.Delete(seen, i, i+1)
 		}
 	}
+	designs := m.designs()
 	for _, name := range seen {
-		m.variants = append(m.variants, variants.Variant{Name: name, Summary: m.designs().Of(name).Summary})
+		m.variants = append(m.variants, variants.Variant{Name: name, Summary: designs.Of(name).Summary})
 	}
 }
 

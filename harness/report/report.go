@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"xidlab/harness/report/plot"
@@ -65,6 +66,8 @@ type dataTable struct {
 	Rows    []tableRow
 	Notes   []richText
 	Command *shellCommand
+
+	rowAt map[string]int // finds the rows that put has added, by their labels
 }
 
 // A tableColumn describes one column of a [dataTable].
@@ -135,9 +138,14 @@ func (t *dataTable) variant(names ...string) {
 // put sets a variant's cell in the row that starts with the given labels. A new row
 // has dashes for the other variants.
 func (t *dataTable) put(labels []tableCell, variant string, cell tableCell) {
-	at := slices.IndexFunc(t.Rows, func(r tableRow) bool { return slices.Equal(r.Cells[:len(labels)], labels) })
-	if at < 0 {
+	if t.rowAt == nil {
+		t.rowAt = map[string]int{}
+	}
+	key := fmt.Sprintf("%#v", labels)
+	at, seen := t.rowAt[key]
+	if !seen {
 		at = len(t.Rows)
+		t.rowAt[key] = at
 		dashes := slices.Repeat(plain("–"), len(t.Columns)-len(labels))
 		t.Rows = append(t.Rows, tableRow{Cells: slices.Concat(labels, dashes)})
 	}

@@ -31,8 +31,9 @@ func curveRows(r *measured.Run, least int) (rows []measured.Row) {
 	for _, row := range headline {
 		counts[line(row)]++
 	}
+	lacking := measured.Lacking(headline)
 	for _, row := range headline {
-		if counts[line(row)] >= least && len(row.Lacks(headline...)) == 0 {
+		if counts[line(row)] >= least && len(lacking[row]) == 0 {
 			rows = append(rows, *row)
 		}
 	}

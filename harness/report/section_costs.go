@@ -47,9 +47,10 @@ func references(r *measured.Run) *dataTable {
 	t := &dataTable{Caption: "Machine primitives in the same run. ? marks an unreliable measurement."}
 	t.column("Primitive")
 	t.figures("Threads", "ns")
+	index := r.Index()
 	for i := range r.Rows {
 		if row := &r.Rows[i]; row.Variant == measured.Reference && len(row.Slices) > 0 {
-			f := r.Figures(row)
+			f := index.Figures(row)
 			ns := flagged(digits(f.NsPerOp.Median)+" ± "+percent(f.NsPerOp.Spread()), r.Unreliable(row))
 			t.Rows = append(t.Rows, tableRow{Cells: append(plain(code(row.Workload), whole(row.Threads)), ns)})
 		}

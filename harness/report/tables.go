@@ -20,10 +20,18 @@ type measure struct {
 func (m *model) measures(fold string, caption richText, of func(*measured.Run, *measured.Row) []measure) []block {
 	t := &dataTable{Fold: fold, Caption: caption}
 	t.column("Workload", "Conditions", "Measure")
+	type rowOfRun struct {
+		run *measured.Run
+		row *measured.Row
+	}
+	byVariant := map[string][]rowOfRun{}
+	for _, r := range m.runs {
+		for i, row := range r.Rows {
+			byVariant[row.Variant] = append(byVariant[row.Variant], rowOfRun{r, &r.Rows[i]})
+		}
+	}
 	t.variant(slices.DeleteFunc(m.variantNames(), func(variant string) bool {
-		return !slices.ContainsFunc(m.runs, func(r *measured.Run) bool {
-			return slices.ContainsFunc(r.Rows, func(row measured.Row) bool { return row.Variant == variant && len(of(r, &row)) > 0 })
-		})
+		return !slices.ContainsFunc(byVariant[variant], func(x rowOfRun) bool { return len(of(x.run, x.row)) > 0 })
 	})...)
 	seen := map[string]bool{}
 	for _, r := range m.runs {

@@ -50,7 +50,7 @@ func TestWaitsByDesign(t *testing.T) {
 		r, s := sampleRun(), measured.Slice{Ops: 1, Seconds: 0.05, WorkerOps: make([]int64, c.row.Threads), CPUs: c.cpus}
 		s.Contamination, r.Unpinned = waited, c.unpinned
 		c.row.Slices = []measured.Slice{s}
-		if f := r.Figures(&c.row); f.Contaminated != c.contaminated || f.Apart != c.isApart ||
+		if f := r.Index().Figures(&c.row); f.Contaminated != c.contaminated || f.Apart != c.isApart ||
 			r.Disturbed(&c.row, s) != (c.contaminated+c.isApart > 0) {
 			t.Errorf("%s: %d contaminated, %d apart", name, f.Contaminated, f.Apart)
 		}

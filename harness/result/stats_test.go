@@ -33,7 +33,7 @@ func TestFigures(t *testing.T) {
 		row("w", "fewer", 2, 100),
 		row("w", "alone", 4, 10),
 	}}
-	f := r.Figures(&r.Rows[3])
+	f := r.Index().Figures(&r.Rows[3])
 	if !near(f.NsPerOp.Median, 100) || !near(f.Rate.Median, 2e7) {
 		t.Errorf("%+v: want 100 ns per op of a worker, 20 million ops per second of both", f)
 	}
@@ -43,16 +43,16 @@ func TestFigures(t *testing.T) {
 	if f.Ratio.N != 3 || !near(f.Ratio.Lo, 0.5) || !near(f.Ratio.Hi, 0.5) {
 		t.Errorf("ratio %+v: pairs should cancel the drift", f.Ratio)
 	}
-	if f := r.Figures(&r.Rows[4]); !near(f.Ratio.Median, 1) || f.Ratio.N != 1 {
+	if f := r.Index().Figures(&r.Rows[4]); !near(f.Ratio.Median, 1) || f.Ratio.N != 1 {
 		t.Errorf("unequal numbers of slices: ratio %+v, want that of the one pair", f.Ratio)
 	}
-	if f := r.Figures(&r.Rows[5]); f.Multiple != 0 || f.Ratio.N != 0 {
+	if f := r.Index().Figures(&r.Rows[5]); f.Multiple != 0 || f.Ratio.N != 0 {
 		t.Errorf("nothing to compare with: %+v", f)
 	}
 	// An unpinned row is measured by the pinned reference if there is no other.
 	r.Rows[5].Threads, r.Rows[5].Pinned = 1, false
 	r.Rows[5].Slices[0].WorkerOps = r.Rows[5].Slices[0].WorkerOps[:1]
-	if f := r.Figures(&r.Rows[5]); f.Multiple == 0 {
+	if f := r.Index().Figures(&r.Rows[5]); f.Multiple == 0 {
 		t.Error("no multiple for an unpinned row")
 	}
 }

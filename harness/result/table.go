@@ -22,8 +22,9 @@ const (
 // legend. It omits rows without samples. Lines have at most 100 columns unless names are very long.
 func WriteTables(w io.Writer, r *measured.Run) error {
 	var b strings.Builder
+	index := r.Index()
 	for _, rows := range workloads(r) {
-		b.WriteString(table(r, rows) + "\n")
+		b.WriteString(table(index, rows) + "\n")
 	}
 	b.WriteString(`ns/op: a worker's time per op, median over samples; ±: distance to the farther end of its
 95 % interval (or of the samples' range, if there are fewer than 6); ×ref: the time as a multiple
@@ -71,7 +72,7 @@ type column struct {
 	cell  func(row *measured.Row, f measured.Figures) string
 }
 
-func table(r *measured.Run, rows []*measured.Row) string {
+func table(index *measured.Index, rows []*measured.Row) string {
 	reference := rows[0].Variant == measured.Reference
 	slices.SortStableFunc(rows, compareRows)
 	columns := []column{
@@ -104,7 +105,7 @@ func table(r *measured.Run, rows []*measured.Row) string {
 	)
 	if !reference {
 		columns = append(columns,
-			column{"÷" + r.BaselineName(), "r", func(_ *measured.Row, f measured.Figures) string {
+			column{"÷" + index.Baseline, "r", func(_ *measured.Row, f measured.Figures) string {
 				return format.OrDash(f.Ratio.Median, 3)
 			}},
 			column{"allocs/op", "r", func(row *measured.Row, _ measured.Figures) string {
@@ -129,7 +130,7 @@ func table(r *measured.Run, rows []*measured.Row) string {
 		if i == 0 || !sameGroup(rows[i-1], row, reference) {
 			t.Rule()
 		}
-		f := r.Figures(row)
+		f := index.Figures(row)
 		cells := make([]string, len(columns))
 		for j, c := range columns {
 			cells[j] = c.cell(row, f)

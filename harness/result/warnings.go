@@ -18,13 +18,14 @@ func Warnings(r *measured.Run) (warnings []string) {
 	var short []stats.Summary
 	var lags, ratioLags []float64
 	rows, fewest := 0, math.MaxInt
+	index := r.Index()
 	for i := range r.Rows {
 		row := &r.Rows[i]
 		if len(row.Slices) == 0 {
 			continue
 		}
 		rows++
-		f := r.Figures(row)
+		f := index.Figures(row)
 		if f.NsPerOp.Short() {
 			short = append(short, f.NsPerOp)
 			continue
@@ -32,7 +33,7 @@ func Warnings(r *measured.Run) (warnings []string) {
 		if !math.IsNaN(f.Correlation) {
 			lags, fewest = append(lags, f.Correlation), min(fewest, f.NsPerOp.N)
 		}
-		if row.Variant != r.BaselineName() && !math.IsNaN(f.RatioCorrelation) {
+		if row.Variant != index.Baseline && !math.IsNaN(f.RatioCorrelation) {
 			ratioLags = append(ratioLags, f.RatioCorrelation)
 		}
 	}
@@ -44,7 +45,7 @@ func Warnings(r *measured.Run) (warnings []string) {
 		lag := stats.Summarize(lags).Median
 		line := fmt.Sprintf("Lag-1 autocorrelation of a case's samples, median over cases: %s for ns/op", signed(lag))
 		if len(ratioLags) > 0 {
-			line += fmt.Sprintf(", %s for ÷%s", signed(stats.Summarize(ratioLags).Median), r.BaselineName())
+			line += fmt.Sprintf(", %s for ÷%s", signed(stats.Summarize(ratioLags).Median), index.Baseline)
 		}
 		// The median of many rows scatters less than one row does.
 		if doubt := 2 / math.Sqrt(float64(fewest)*float64(len(lags))); lag > max(doubt, 0.1) {

@@ -175,9 +175,11 @@ func (d *decider) ahead(l, other *Line, basis []Setting) float64 {
 
 func (d *decider) fastestFirst(lines []*Line, basis []Setting) []*Line {
 	sorted := func(reference *Line) []*Line {
-		faster := func(a, b *Line) int {
-			return cmp.Compare(d.ahead(b, reference, basis), d.ahead(a, reference, basis))
+		ahead := map[*Line]float64{}
+		for _, l := range lines {
+			ahead[l] = d.ahead(l, reference, basis)
 		}
+		faster := func(a, b *Line) int { return cmp.Compare(ahead[b], ahead[a]) }
 		return slices.SortedStableFunc(slices.Values(lines), faster)
 	}
 	if d.anchored(basis) {

@@ -7,6 +7,7 @@ import (
 
 	"xidlab/harness/internal/oltp"
 	"xidlab/harness/internal/rank"
+	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"
@@ -102,10 +103,8 @@ func Sweeps(r *measured.Run, v *Verdict) []Sweep {
 // their cases whose design is not that of the choice. Without a choice, the fastest variant stands for that.
 func setRival(r *measured.Run, choice string, points []*Point) {
 	var cases []rank.Case
-	for _, p := range points {
-		if !slices.ContainsFunc(cases, func(b rank.Case) bool { return b.Row == p.of.Row }) {
-			cases = append(cases, p.of)
-		}
+	for _, p := range format.Firsts(points, func(p *Point) *measured.Row { return p.of.Row }) {
+		cases = append(cases, p.of)
 	}
 	mean := func(variant string) rank.Series { return rank.Overall(cases, variant).Rates }
 	if mean(choice) == nil {
@@ -122,13 +121,9 @@ func setRival(r *measured.Run, choice string, points []*Point) {
 }
 
 // Values returns the distinct values of the points.
-func (w Sweep) Values() (values []string) {
-	for _, p := range w.Points {
-		if p.Value != "" && !slices.Contains(values, p.Value) {
-			values = append(values, p.Value)
-		}
-	}
-	return values
+func (w Sweep) Values() []string {
+	values := format.Distinct(w.Points, func(p Point) string { return p.Value })
+	return slices.DeleteFunc(values, func(value string) bool { return value == "" })
 }
 
 // sweeps returns those of the variants' parameters, or those of the workloads'.
@@ -139,16 +134,19 @@ func sweeps(r *measured.Run, ofVariant bool) (list []Sweep) {
 	}
 	m := rank.New(r)
 	cases := withSamples(m.Cases(m.Ends()...))
+	type sweepKey struct{ key, conditions string }
+	variants, places := r.Variants(), map[sweepKey]int{}
 	for _, b := range cases {
 		name, specs := completeCase(b.Row)
-		all := points(r, b, m.Baseline)
+		all := points(r, variants, b, m.Baseline)
 		for _, key := range keys {
 			conditions, value := parameter.Cut(name, key)
 			if ofVariant { // the workload may have a parameter with the same key
 				conditions = name
 			}
-			i := slices.IndexFunc(list, func(w Sweep) bool { return w.Key == key && w.Conditions == conditions })
-			if i < 0 {
+			i, seen := places[sweepKey{key, conditions}]
+			if !seen {
+				places[sweepKey{key, conditions}] = len(list)
 				w := Sweep{Key: key, OfVariant: ofVariant, Row: b.Row, Baseline: m.Baseline, Conditions: conditions}
 				i, list = len(list), append(list, w)
 			}
@@ -158,13 +156,16 @@ func sweeps(r *measured.Run, ofVariant bool) (list []Sweep) {
 					p.Line, _ = parameter.Cut(p.Variant, key)
 					_, p.Value = parameter.Cut(parameter.Complete(p.Variant, specs), key)
 					sets := func(v string) bool { line, x := parameter.Cut(v, key); return line == p.Line && x != "" }
-					if p.Value == "" && slices.ContainsFunc(r.Variants(), sets) { // a user's default is not known
+					if p.Value == "" && slices.ContainsFunc(variants, sets) { // a user's default is not known
 						p.Line += " (default)"
 					}
 				}
 				list[i].add(p, b.Entries[p.Variant].Row, specs)
 			}
 		}
+	}
+	for i := range list { // a second point in the same place, as that of ycsb-a/ops=4 after ycsb-a, is ignored
+		list[i].Points = format.Firsts(list[i].Points, func(p Point) [2]string { return [2]string{p.Line, p.Value} })
 	}
 	return slices.DeleteFunc(list, Sweep.hasOneValue)
 }
@@ -209,11 +210,8 @@ func completeCase(row *measured.Row) (name string, specs []parameter.Spec) {
 	return name + "/workers=" + strconv.Itoa(row.Threads), specs
 }
 
-// add ignores a second point in the same place, as that of ycsb-a/ops=4 after ycsb-a.
 func (w *Sweep) add(p Point, row *measured.Row, specs []parameter.Spec) {
-	if !slices.ContainsFunc(w.Points, func(have Point) bool { return have.Line == p.Line && have.Value == p.Value }) {
-		w.Points = append(w.Points, p)
-	}
+	w.Points = append(w.Points, p)
 	percent, _ := row.Metric("write-conflicts-percent")
 	w.Conflicts = max(w.Conflicts, percent)
 	if i := slices.IndexFunc(specs, func(s parameter.Spec) bool { return s.Key == w.Key }); i >= 0 {
@@ -221,8 +219,8 @@ func (w *Sweep) add(p Point, row *measured.Row, specs []parameter.Spec) {
 	}
 }
 
-func points(r *measured.Run, b rank.Case, baseline string) (list []Point) {
-	for _, variant := range r.Variants() {
+func points(r *measured.Run, variants []string, b rank.Case, baseline string) (list []Point) {
+	for _, variant := range variants {
 		if b.Entries[variant].Row != nil {
 			list = append(list, Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), of: b,
 				Unreliable: b.Entries[variant].Unreliable, OverBaseline: inCase(r, b, variant, baseline)})

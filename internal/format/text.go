@@ -76,12 +76,36 @@ func First(words []string, n int) string {
 
 // Distinct returns the keys of a list, each once, in order of appearance.
 func Distinct[T any, K comparable](list []T, key func(T) K) (keys []K) {
-	for _, x := range list {
-		if k := key(x); !slices.Contains(keys, k) {
-			keys = append(keys, k)
-		}
+	for _, x := range Firsts(list, key) {
+		keys = append(keys, key(x))
 	}
 	return keys
+}
+
+// Firsts returns the first element of a list for each key, in order of appearance.
+func Firsts[T any, K comparable](list []T, key func(T) K) (firsts []T) {
+	seen := map[K]bool{}
+	for _, x := range list {
+		if k := key(x); !seen[k] {
+			seen[k] = true
+			firsts = append(firsts, x)
+		}
+	}
+	return firsts
+}
+
+// Groups splits a list by a key. The groups and their elements are in order of appearance.
+func Groups[T any, K comparable](list []T, key func(T) K) (groups [][]T) {
+	places := map[K]int{}
+	for _, x := range list {
+		k := key(x)
+		if _, seen := places[k]; !seen {
+			places[k] = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[places[k]] = append(groups[places[k]], x)
+	}
+	return groups
 }
 
 // Code writes s as a Markdown code span.

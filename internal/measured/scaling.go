@@ -53,11 +53,11 @@ func (r *Run) Scalings() (list []Scaling) {
 		s := Scaling{Workload: rows[0].FullName(), Variant: rows[0].Variant, Mode: rows[0].Mode()}
 		var threads, rates []float64
 		for _, row := range rows {
-			f := r.Figures(row)
+			rate := row.Rate().Median
 			s.Doubtful = s.Doubtful || r.Unreliable(row)
 			s.Threads = append(s.Threads, row.Threads)
-			threads, rates = append(threads, float64(row.Threads)), append(rates, f.Rate.Median)
-			s.Speedup = append(s.Speedup, f.Rate.Median/rates[0])
+			threads, rates = append(threads, float64(row.Threads)), append(rates, rate)
+			s.Speedup = append(s.Speedup, rate/rates[0])
 		}
 		if u, err := stats.FitUSL(threads, rates); err != nil {
 			s.Unfit = err.Error()

@@ -35,23 +35,38 @@ func (r *Row) Lacks(others ...*Row) (capabilities []string) {
 	return capabilities
 }
 
+// Lacking returns [Row.Lacks] for each of the rows among all of them.
+func Lacking(rows []*Row) map[*Row][]string {
+	type conditions struct {
+		workload, mode string
+		threads        int
+	}
+	lacking := map[*Row][]string{}
+	for _, peers := range format.Groups(rows, func(r *Row) conditions { return conditions{r.Workload, r.Mode(), r.Threads} }) {
+		for _, row := range peers {
+			lacking[row] = row.Lacks(peers...)
+		}
+	}
+	return lacking
+}
+
 // Comparable is like [Run.Measured], but omits each row whose variant skipped a part of the
 // workload that another variant ran.
 func (r *Run) Comparable() []*Row {
 	all := r.Measured()
-	return slices.DeleteFunc(slices.Clone(all), func(row *Row) bool { return len(row.Lacks(all...)) > 0 })
+	lacking := Lacking(all)
+	return slices.DeleteFunc(all, func(row *Row) bool { return len(lacking[row]) > 0 })
 }
 
 // Incomparable returns a sentence for each variant and workload that [Run.Comparable] omits.
 func (r *Run) Incomparable() (warnings []string) {
 	all := r.Measured()
+	lacking := Lacking(all)
 	for _, row := range all {
-		if lacks := row.Lacks(all...); len(lacks) > 0 {
+		if lacks := lacking[row]; len(lacks) > 0 {
 			text := format.Line(fmt.Sprintf("%s skips part of %s for lack of %s: its figures are not comparable.", row.Variant, row.Workload, strings.Join(lacks, ", ")))
-			if !slices.Contains(warnings, text) {
-				warnings = append(warnings, text)
-			}
+			warnings = append(warnings, text)
 		}
 	}
-	return warnings
+	return format.Distinct(warnings, func(text string) string { return text })
 }

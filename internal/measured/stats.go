@@ -29,15 +29,15 @@ type Figures struct {
 	Apart        int // number of samples whose workers may not have overlapped; see [Slice.Apart]
 }
 
-// Figures returns the summary statistics of a row of r. The row must have at least one sample.
-func (r *Run) Figures(row *Row) Figures {
-	f := Figures{NsPerOp: stats.Summarize(row.nsPerOp()), Rate: stats.Summarize(row.rates()), RatioCorrelation: math.NaN()}
+// Figures returns the summary statistics of a row of the run. The row must have at least one sample.
+func (x *Index) Figures(row *Row) Figures {
+	f := Figures{NsPerOp: stats.Summarize(row.nsPerOp()), Rate: row.Rate(), RatioCorrelation: math.NaN()}
 	f.Correlation = stats.Lag1(stats.Logs(row.nsPerOp()))
-	f.Contaminated, f.Apart = r.judge(row, row.Slices)
-	if ref := r.yardstick(row); ref != nil {
+	f.Contaminated, f.Apart = x.run.judge(row, row.Slices)
+	if ref := x.yardstick(row); ref != nil {
 		f.Multiple = f.NsPerOp.Median / stats.Summarize(ref.nsPerOp()).Median
 	}
-	if base := r.BaselineOf(row); base != nil {
+	if base := x.BaselineOf(row); base != nil {
 		pairs := ratios(row.nsPerOp(), base.nsPerOp())
 		f.Ratio, f.RatioCorrelation = stats.Summarize(pairs), stats.Lag1(stats.Logs(pairs))
 	}
@@ -53,7 +53,7 @@ func (f Figures) Doubtful() bool { return 2*f.Contaminated >= f.NsPerOp.N }
 func (f Figures) NeverTogether() bool { return 2*f.Apart >= f.NsPerOp.N }
 
 // Unreliable reports whether the figures of a row are [Figures.Doubtful] or [Figures.NeverTogether]. It is far cheaper
-// than [Run.Figures].
+// than [Index.Figures].
 func (r *Run) Unreliable(row *Row) bool {
 	contaminated, apart := r.judge(row, row.Slices)
 	return 2*max(contaminated, apart) >= len(row.Slices)
@@ -67,40 +67,10 @@ func ratios(row, base []float64) []float64 {
 	return pairs
 }
 
-// yardstick returns the FetchAddPadded row to measure row by: as many threads, and
-// pinned as row is if there is one, otherwise pinned at least.
-func (r *Run) yardstick(row *Row) (ref *Row) {
-	for i := range r.Rows {
-		c := &r.Rows[i]
-		if c.Workload == FetchAddPadded && c.Variant == Reference && c.Threads == row.Threads && len(c.Slices) > 0 {
-			if c.Pinned == row.Pinned {
-				return c
-			}
-			if c.Pinned {
-				ref = c
-			}
-		}
-	}
-	return ref
-}
-
-// BaselineOf returns the [Baseline] row that differs from row only in the variant, or nil if no such
-// row has samples. [RunFacts.Baseline] can name another variant.
-func (r *Run) BaselineOf(row *Row) *Row {
-	want := *row
-	want.Variant = r.BaselineName()
-	name := want.Name()
-	for i := range r.Rows {
-		if c := &r.Rows[i]; c.Variant == want.Variant && c.Threads == row.Threads && c.Pinned == row.Pinned && len(c.Params) == len(row.Params) &&
-			len(c.Slices) > 0 && c.Name() == name {
-			return c
-		}
-	}
-	return nil
-}
+// Rate summarizes [Slice.Rate] over the samples. The row must have at least one.
+func (r *Row) Rate() stats.Summary { return stats.Summarize(r.each(Slice.Rate)) }
 
 func (r *Row) nsPerOp() []float64 { return r.each(Slice.NsPerOp) }
-func (r *Row) rates() []float64   { return r.each(Slice.Rate) }
 
 func (r *Row) each(figure func(Slice) float64) []float64 {
 	values := make([]float64, len(r.Slices))

@@ -14,6 +14,12 @@ type Matrix struct {
 	Baseline string // the first measured one of [measured.RunFacts.Baseline], [measured.Baseline] and all variants
 	Threads  []int  // the thread counts, ascending
 	cases    []Case
+	places   map[caseKey]int // in cases
+}
+
+type caseKey struct {
+	name    string // see [measured.Row.FullName]
+	threads int
 }
 
 // A Case is one workload at one thread count.
@@ -38,20 +44,22 @@ func New(r *measured.Run) *Matrix {
 	if len(rows) == 0 {
 		return nil
 	}
-	m := &Matrix{Baseline: rows[0].Variant}
+	m := &Matrix{Baseline: rows[0].Variant, places: map[caseKey]int{}}
 	for _, name := range []string{measured.Baseline, r.Facts.Baseline} {
 		if slices.ContainsFunc(rows, func(row *measured.Row) bool { return row.Variant == name }) {
 			m.Baseline = name
 		}
 	}
+	lacking := measured.Lacking(rows)
 	for _, row := range rows {
-		i := slices.IndexFunc(m.cases, func(c Case) bool { return c.Row.Threads == row.Threads && c.Row.FullName() == row.FullName() })
-		if i < 0 {
-			i, m.cases = len(m.cases), append(m.cases, Case{Row: row, Entries: map[string]Entry{}})
+		key := caseKey{row.FullName(), row.Threads}
+		if _, seen := m.places[key]; !seen {
+			m.places[key] = len(m.cases)
+			m.cases = append(m.cases, Case{Row: row, Entries: map[string]Entry{}})
 			m.Threads = append(m.Threads, row.Threads)
 		}
-		c, e := &m.cases[i], Entry{Row: row, Unreliable: r.Unreliable(row)}
-		if lacks := row.Lacks(rows...); len(lacks) > 0 {
+		c, e := &m.cases[m.places[key]], Entry{Row: row, Unreliable: r.Unreliable(row)}
+		if lacks := lacking[row]; len(lacks) > 0 {
 			c.Simplified = append(c.Simplified, evidence.Skip{Variant: row.Variant, Workload: row.FullName(), Lacks: strings.Join(lacks, ", ")})
 			continue
 		}
@@ -89,17 +97,32 @@ func (m *Matrix) Ends() (ends []int) {
 
 // Highest returns each workload at its highest thread count, in the order of the run.
 func (m *Matrix) Highest() []Case {
+	most := map[string]int{}
+	for key := range m.places {
+		most[key.name] = max(most[key.name], key.threads)
+	}
 	return slices.DeleteFunc(slices.Clone(m.cases), func(c Case) bool {
-		return slices.ContainsFunc(m.cases, func(other Case) bool {
-			return other.Row.Threads > c.Row.Threads && other.Row.FullName() == c.Row.FullName()
-		})
+		return c.Row.Threads != most[c.Row.FullName()]
 	})
+}
+
+// Find returns the case of a workload with its parameters, at one thread count.
+func (m *Matrix) Find(fullName string, threads int) (Case, bool) {
+	i, found := m.places[caseKey{fullName, threads}]
+	if !found {
+		return Case{}, false
+	}
+	return m.cases[i], true
 }
 
 // Cases returns the cases of these thread counts, each in the order of the run.
 func (m *Matrix) Cases(threads ...int) (cases []Case) {
+	byThreads := map[int][]Case{}
+	for _, c := range m.cases {
+		byThreads[c.Row.Threads] = append(byThreads[c.Row.Threads], c)
+	}
 	for _, n := range threads {
-		cases = append(cases, slices.DeleteFunc(slices.Clone(m.cases), func(c Case) bool { return c.Row.Threads != n })...)
+		cases = append(cases, byThreads[n]...)
 	}
 	return cases
 }
@@ -107,9 +130,11 @@ func (m *Matrix) Cases(threads ...int) (cases []Case) {
 // WithoutFullTraces returns the cases less each trace whose reduced form is among them. A mean counts a trace
 // once, in the form that all variants can replay.
 func WithoutFullTraces(cases []Case) []Case {
-	return slices.DeleteFunc(slices.Clone(cases), func(full Case) bool {
-		return slices.ContainsFunc(cases, func(c Case) bool { return c.Row.Facts.Reduces == full.Row.Workload })
-	})
+	reduced := map[string]bool{}
+	for _, c := range cases {
+		reduced[c.Row.Facts.Reduces] = true
+	}
+	return slices.DeleteFunc(slices.Clone(cases), func(c Case) bool { return reduced[c.Row.Workload] })
 }
 
 // Unequal reports whether the variants of r did different work in a row. session-horizon has no guard. A manager

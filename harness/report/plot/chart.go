@@ -56,7 +56,36 @@ type Chart struct {
 	beside          *Chart // if not nil, a second part on the right, which has no title or caption
 	head            string // above each of two parts
 
+	// These find the indexes of categories and panels while [Chart.dot] and [Chart.line] add them.
+	categoryAt, panelAt numbering
+
+	// shared is set in a copy whose panels or columns are drawn one by one, so that each need not read all others.
+	shared *sharedByPanels
+
 	toLog func(*Chart) // if not nil, turns a copy of linear bars into what [Select] returns for the suffix -log
+}
+
+// A sharedByPanels has the results of [Chart.lines] and [Chart.dataRange].
+type sharedByPanels struct {
+	lines                  []line
+	xmin, xmax, ymin, ymax float64
+}
+
+// withShared returns a copy of a complete chart in which shared is set.
+func (c *Chart) withShared() *Chart {
+	s := &sharedByPanels{lines: c.lines()}
+	s.xmin, s.xmax, s.ymin, s.ymax = c.dataRange()
+	copied := *c
+	copied.shared = s
+	return &copied
+}
+
+// lines returns the first line of each name in the panels.
+func (c *Chart) lines() []line {
+	if c.shared != nil {
+		return c.shared.lines
+	}
+	return firstLines(c.panels)
 }
 
 // A figure is what the points of a chart are the values of.
@@ -350,6 +379,9 @@ func (c *Chart) ranges() (xmin, xmax, ymin, ymax float64) {
 // dataRange returns the range of all points with their intervals, as they are
 // drawn, and of the rules.
 func (c *Chart) dataRange() (xmin, xmax, ymin, ymax float64) {
+	if s := c.shared; s != nil {
+		return s.xmin, s.xmax, s.ymin, s.ymax
+	}
 	xmin, ymin = math.Inf(1), math.Inf(1)
 	xmax, ymax = math.Inf(-1), math.Inf(-1)
 	for _, p := range pointsOf(c.panels...) {

@@ -45,7 +45,11 @@ func (d *drawing) charts(kinds []Kind) (charts []*Chart) {
 			charts = append(charts, c)
 		}
 	}
-	slices.SortStableFunc(charts, func(a, b *Chart) int { return cmp.Compare(d.rank(a.Workload), d.rank(b.Workload)) })
+	ranks := map[string]int{} // charts of several workloads have 0, and come last
+	for i, w := range d.workloads {
+		ranks[w.name] = i - len(d.workloads)
+	}
+	slices.SortStableFunc(charts, func(a, b *Chart) int { return cmp.Compare(ranks[a.Workload], ranks[b.Workload]) })
 	return charts
 }
 
@@ -70,8 +74,9 @@ func (d *drawing) noteSelected(c *Chart) {
 // labelModels says in the caption which variants are models or have failed, as a plot is shared on its own.
 func (d *drawing) labelModels(c *Chart) {
 	var shown []string
-	for _, v := range variantsOf(d.run) {
-		if strings.Contains(c.title, v) || slices.Contains(c.Series(), v) {
+	series := c.Series()
+	for _, v := range d.variants {
+		if strings.Contains(c.title, v) || slices.Contains(series, v) {
 			shown = append(shown, v)
 		}
 	}
@@ -91,6 +96,8 @@ func noteFailed(c *Chart, variants []string) {
 type drawing struct {
 	run       *measured.Run   // without the variants that the user has not selected
 	whole     *measured.Run   // with them, for every ratio and choice
+	index     *measured.Index // of run
+	variants  []string        // of run; see variantsOf
 	looks     map[string]look // by variant
 	workloads []workload
 	page      bool                               // see ForPage
@@ -108,15 +115,11 @@ type workload struct {
 func newDrawing(whole *measured.Run) *drawing {
 	r := verdict.Selected(whole)
 	d := &drawing{run: r, whole: whole, looks: assignLooks(variantsOf(r)), known: map[*measured.Row]measured.Figures{}}
+	d.index, d.variants = r.Index(), variantsOf(r)
 	d.verdict = sync.OnceValue(func() *verdict.Verdict { return verdict.Decide(whole) })
 	d.sweeps = sync.OnceValue(func() []verdict.Sweep { return verdict.Sweeps(whole, d.verdict()) })
-	for _, row := range r.Comparable() {
-		at := slices.IndexFunc(d.workloads, func(w workload) bool { return w.name == row.Workload })
-		if at < 0 {
-			at = len(d.workloads)
-			d.workloads = append(d.workloads, workload{name: row.Workload})
-		}
-		d.workloads[at].rows = append(d.workloads[at].rows, row)
+	for _, rows := range format.Groups(r.Comparable(), func(row *measured.Row) string { return row.Workload }) {
+		d.workloads = append(d.workloads, workload{rows[0].Workload, rows})
 	}
 	return d
 }
@@ -125,7 +128,7 @@ func newDrawing(whole *measured.Run) *drawing {
 func (d *drawing) figures(row *measured.Row) measured.Figures {
 	f, ok := d.known[row]
 	if !ok {
-		f = d.run.Figures(row)
+		f = d.index.Figures(row)
 		d.known[row] = f
 	}
 	return f
@@ -137,22 +140,7 @@ func variantsOf(r *measured.Run) []string {
 	for _, e := range r.Endurance {
 		more = append(more, e.Variant)
 	}
-	for _, name := range more {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-// rank orders charts by workload; those of several come last.
-func (d *drawing) rank(workload string) int {
-	for i, w := range d.workloads {
-		if w.name == workload {
-			return i
-		}
-	}
-	return len(d.workloads)
+	return format.Distinct(append(names, more...), func(name string) string { return name })
 }
 
 // active is the parameter of a workload that says how many transactions are
@@ -295,11 +283,25 @@ func medianOf(least, most int, samples string) string {
 	return "Median of " + count + " " + samples + "; whiskers: " + whiskers + "."
 }
 
+// A numbering gives names the numbers from 0, in order of appearance.
+type numbering map[string]int
+
+func (n *numbering) of(name string) (number int, isNew bool) {
+	if number, seen := (*n)[name]; seen {
+		return number, false
+	}
+	if *n == nil {
+		*n = numbering{}
+	}
+	number = len(*n)
+	(*n)[name] = number
+	return number, true
+}
+
 // line returns the line of a variant in the panel of that title, new if need be.
 func (c *Chart) line(title, variant string, look look) *line {
-	i := slices.IndexFunc(c.panels, func(p panel) bool { return p.title == title })
-	if i < 0 {
-		i = len(c.panels)
+	i, isNew := c.panelAt.of(title)
+	if isNew {
 		c.panels = append(c.panels, panel{title: title})
 	}
 	p := &c.panels[i]

@@ -19,29 +19,33 @@ const (
 
 var ruleStyle = draw.LineStyle{Color: faint, Width: vg.Points(0.9), Dashes: []vg.Length{3, 2}}
 
-// lanes are the lines that have a point in that row, in any panel: by their indexes,
+// lanes returns for each row the lines that have a point in it, in any panel: by their indexes,
 // which are the same in all panels.
-func (c *Chart) lanes(row int) (lines []int) {
+func (c *Chart) lanes() [][]int {
+	if c.categories == nil {
+		return nil // it is no dot plot
+	}
+	lanes := make([][]int, len(c.categories))
 	for _, p := range c.panels {
 		for i, l := range p.lines {
-			has := slices.ContainsFunc(l.points, func(pt point) bool { return int(pt.x) == row })
-			if has && !slices.Contains(lines, i) {
-				lines = append(lines, i)
+			for _, pt := range l.points {
+				lanes[int(pt.x)] = append(lanes[int(pt.x)], i)
 			}
 		}
 	}
-	slices.Sort(lines)
-	return lines
+	for row, lines := range lanes {
+		slices.Sort(lines)
+		lanes[row] = slices.Compact(lines)
+	}
+	return lanes
 }
 
-func (c *Chart) rowHeight(row int) vg.Length {
-	return rowHead + rowStep*vg.Length(len(c.lanes(row))) + rowSpace
-}
+func rowHeight(lanes []int) vg.Length { return rowHead + rowStep*vg.Length(len(lanes)) + rowSpace }
 
 // dotsHeight is the height of the rows of a panel.
 func (c *Chart) dotsHeight() (height vg.Length) {
-	for row := range c.categories {
-		height += c.rowHeight(row)
+	for _, lanes := range c.lanes() {
+		height += rowHeight(lanes)
 	}
 	return height
 }
@@ -55,11 +59,10 @@ func (pn plotter) dots(c draw.Canvas, p *gonum.Plot, toX func(float64) vg.Length
 		}
 	}
 	tops := []vg.Length{c.Max.Y}
-	lanes := make([][]int, len(pn.chart.categories))
+	lanes := pn.chart.lanes()
 	scale := (c.Max.Y - c.Min.Y) / pn.chart.dotsHeight()
 	for row := range lanes {
-		tops = append(tops, tops[row]-scale*pn.chart.rowHeight(row))
-		lanes[row] = pn.chart.lanes(row)
+		tops = append(tops, tops[row]-scale*rowHeight(lanes[row]))
 	}
 	f := pn.chart.figure
 	for _, r := range f.rules {
@@ -118,7 +121,7 @@ type legendEntry struct {
 // entries lays the legend out within a width.
 func (c *Chart) entries(width vg.Length) (list []legendEntry, height vg.Length) {
 	x, y := vg.Length(0), vg.Length(0)
-	lines := firstLines(c.panels)
+	lines := c.lines()
 	if c.grouped && len(c.figure.rules) == 1 {
 		lines = append(lines, line{name: c.figure.rules[0].label}) // no marker: it stands for the rule
 	}

@@ -84,6 +84,7 @@ func (c *Chart) drawGrouped(dc draw.Canvas, in *inline) {
 		c.drawBars(dc, in)
 		return
 	}
+	c = c.withShared()
 	g := c.grid()
 	rows := draw.Crop(dc, 0, -g.overhang, 0, -g.head)
 	height := rows.Size().Y / vg.Length(len(c.categories))

@@ -33,6 +33,7 @@ func (c *Chart) Inline(id string) (string, error) {
 	}
 	var b strings.Builder
 	b.WriteString("<div class=\"panels\">\n")
+	c = c.withShared()
 	for i, p := range c.panels {
 		svg, err := c.inlinePanel(fmt.Sprintf("%s-%d", id, i+1), p)
 		if err != nil {

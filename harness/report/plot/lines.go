@@ -8,6 +8,8 @@ import (
 	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"xidlab/internal/format"
 )
 
 // A line is one variant in one panel.
@@ -40,13 +42,9 @@ type panel struct {
 // firstLines returns the first line of each name in the panels.
 func firstLines(panels []panel) (lines []line) {
 	for _, p := range panels {
-		for _, l := range p.lines {
-			if !slices.ContainsFunc(lines, func(seen line) bool { return seen.name == l.name }) {
-				lines = append(lines, l)
-			}
-		}
+		lines = append(lines, p.lines...)
 	}
-	return lines
+	return format.Firsts(lines, func(l line) string { return l.name })
 }
 
 // pointsOf returns the points of all lines in the panels.
@@ -139,7 +137,8 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 			c.StrokeLine2(draw.LineStyle{Color: hairline, Width: vg.Points(0.6)}, c.Min.X, toY(t.Value), c.Max.X, toY(t.Value))
 		}
 	}
-	at := func(i int, pt point) vg.Point { return vg.Point{X: toX(pt.x) + pn.dodge(i), Y: toY(pt.y)} }
+	dodge := pn.dodging()
+	at := func(i int, pt point) vg.Point { return vg.Point{X: toX(pt.x) + dodge(i), Y: toY(pt.y)} }
 	if pn.chart.predicted {
 		pn.predictions(c, toX, toY)
 		return
@@ -165,7 +164,7 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 		}
 		for _, pt := range l.points {
 			if pt.hi > pt.lo {
-				whisker(c, pens, toX(pt.x)+pn.dodge(i), toY(pt.lo), toY(pt.hi))
+				whisker(c, pens, toX(pt.x)+dodge(i), toY(pt.lo), toY(pt.hi))
 			}
 		}
 	}
@@ -187,18 +186,16 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 	}
 }
 
-// dodge shifts the i'th line aside, by less than a marker, so that whiskers at
+// dodging returns what shifts the i'th line aside, by less than a marker, so that whiskers at
 // the same place do not merge. Lines without any stay where they are. Two groups have room for more.
-func (pn plotter) dodge(i int) vg.Length {
-	if n := vg.Length(len(pn.lines)); pn.chart.twoGroups {
-		return min(8, 54/n) * (vg.Length(i) - (n-1)/2)
+func (pn plotter) dodging() func(i int) vg.Length {
+	n, step := vg.Length(len(pn.lines)), vg.Length(0)
+	if pn.chart.twoGroups {
+		step = min(8, 54/n)
+	} else if slices.ContainsFunc(pointsOf(pn.panel), func(pt point) bool { return pt.hi > pt.lo }) {
+		step = min(3, 10/n)
 	}
-	for _, l := range pn.lines {
-		if slices.ContainsFunc(l.points, func(pt point) bool { return pt.hi > pt.lo }) {
-			return min(3, 10/vg.Length(len(pn.lines))) * (vg.Length(i) - vg.Length(len(pn.lines)-1)/2)
-		}
-	}
-	return 0
+	return func(i int) vg.Length { return step * (vg.Length(i) - (n-1)/2) }
 }
 
 func whisker(c draw.Canvas, p pens, x, lo, hi vg.Length) {
@@ -218,7 +215,7 @@ func (c *Chart) labelsSize() (w, h vg.Length) {
 		return 0, 0
 	}
 	style := words(labelSize, ink, false)
-	for _, l := range firstLines(c.panels) {
+	for _, l := range c.lines() {
 		w, h = max(w, style.Width(l.name+l.remark)), h+labelSpacing*style.FontExtents().Height
 	}
 	return w, 1.3 * h // so that most labels can stay beside their lines

@@ -86,7 +86,7 @@ func TestPointsAreTheFigures(t *testing.T) {
 			i := slices.IndexFunc(r.Rows, func(row measured.Row) bool {
 				return row.Variant == l.name && row.Threads == int(pt.x) && row.Workload == "short-transactions"
 			})
-			rate := r.Figures(&r.Rows[i]).Rate
+			rate := r.Rows[i].Rate()
 			if pt.y != rate.Median/1e6 || pt.lo != rate.Lo/1e6 || pt.hi != rate.Hi/1e6 {
 				t.Errorf("%s at %v threads: %+v, want %+v", l.name, pt.x, pt, rate)
 			}

@@ -156,7 +156,7 @@ func (d *drawing) paddingSlide(v *verdict.Verdict) *Chart {
 	r := verdict.PaddingCases(v.Run)
 	for _, row := range r.Measured() {
 		const mega = 1e6
-		x, name := r.Figures(row).Rate, map[bool]string{true: "padded", false: "unpadded"}[row.Variant == v.Padding.Of]
+		x, name := row.Rate(), map[bool]string{true: "padded", false: "unpadded"}[row.Variant == v.Padding.Of]
 		threads := format.Plural(row.Threads, "thread")
 		c.dot(threads, "million per second", name, d.looks[v.Padding.Of], point{y: x.Median / mega, lo: x.Lo / mega, hi: x.Hi / mega, hollow: r.Unreliable(row)})
 		c.line(threads, name, look{}).grey = row.Variant != v.Padding.Of

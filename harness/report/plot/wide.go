@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"xidlab/internal/format"
 	"xidlab/internal/measured"
 )
 
@@ -18,14 +19,12 @@ func (d *drawing) inOneMode(rows []*measured.Row) (same []*measured.Row, mode st
 	if len(rows) == 0 {
 		return nil, ""
 	}
-	covered := map[string][]string{}
-	for _, row := range rows {
-		if m, name := row.Mode(), row.FullName(); !slices.Contains(covered[m], name) {
-			covered[m] = append(covered[m], name)
-		}
+	covered := map[string]int{}
+	for _, row := range format.Firsts(rows, func(row *measured.Row) [2]string { return [2]string{row.Mode(), row.FullName()} }) {
+		covered[row.Mode()]++
 	}
 	mode = slices.MaxFunc(rows, func(a, b *measured.Row) int {
-		return cmp.Or(len(covered[a.Mode()])-len(covered[b.Mode()]), d.byMode(a, b))
+		return cmp.Or(covered[a.Mode()]-covered[b.Mode()], d.byMode(a, b))
 	}).Mode()
 	return slices.DeleteFunc(slices.Clone(rows), func(row *measured.Row) bool { return row.Mode() != mode }), mode
 }
@@ -60,9 +59,8 @@ func most(rows []*measured.Row) []*measured.Row {
 
 // dot adds a point to a dot plot.
 func (c *Chart) dot(panel, category, name string, look look, pt point) {
-	i := slices.Index(c.categories, category)
-	if i < 0 {
-		i = len(c.categories)
+	i, isNew := c.categoryAt.of(category)
+	if isNew {
 		c.categories = append(c.categories, category)
 	}
 	pt.x = float64(i)

@@ -183,6 +183,7 @@ func (c *Chart) Table() (head []string, rows [][]string) {
 		head = append(head, "meaning")
 	}
 	for _, p := range c.panels {
+		cells := c.cells(p)
 		for _, x := range xsOf(p) {
 			var row []string
 			if titles {
@@ -190,7 +191,7 @@ func (c *Chart) Table() (head []string, rows [][]string) {
 			}
 			row = append(row, c.xText(x))
 			for _, l := range lines {
-				row = append(row, c.cell(p, l.name, x))
+				row = append(row, cells[place{l.name, x}])
 			}
 			if c.Kind == "why" {
 				row = append(row, p.notes(x))
@@ -201,22 +202,28 @@ func (c *Chart) Table() (head []string, rows [][]string) {
 	return head, rows
 }
 
-func (c *Chart) cell(p panel, name string, x float64) string {
+// A place is where a line has a point.
+type place struct {
+	line string
+	x    float64
+}
+
+// cells returns the text of the first point at each place.
+func (c *Chart) cells(p panel) map[place]string {
+	cells := map[place]string{}
 	for _, l := range p.lines {
-		if l.name != name {
-			continue
-		}
 		for _, pt := range l.points {
-			if pt.x == x {
-				s := c.value(pt)
-				if pt.hollow {
-					s += " ?"
-				}
-				return s
+			at := place{l.name, pt.x}
+			if _, seen := cells[at]; seen {
+				continue
+			}
+			cells[at] = c.value(pt)
+			if pt.hollow {
+				cells[at] += " ?"
 			}
 		}
 	}
-	return ""
+	return cells
 }
 
 // Twin returns the same chart with a logarithmic value axis instead of a linear one, or the reverse.

@@ -10,6 +10,7 @@ import (
 	"xidlab/harness/internal/rank"
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/scorecard"
+	"xidlab/internal/format"
 	"xidlab/internal/measured"
 	"xidlab/internal/parameter"
 	"xidlab/internal/stats"
@@ -184,27 +185,25 @@ func standings(v *verdict.Verdict) (list []record) {
 
 // throughputs compares each case with the baseline in the same mode.
 func throughputs(stage string, r *measured.Run) (list []record) {
-	matrices := map[string]*rank.Matrix{}
+	index, matrices := r.Index(), map[string]*rank.Matrix{}
+	for _, rows := range format.Groups(r.Rows, func(row measured.Row) string { return row.Mode() }) {
+		part := *r
+		part.Rows = rows
+		matrices[rows[0].Mode()] = rank.New(&part)
+	}
 	for _, row := range r.Rows {
 		if len(row.Slices) == 0 {
 			continue // it is among the failures
 		}
 		c := recordOf(stage, &row)
-		c.unit, c.value, c.busy = cmp.Or(row.Unit, "op")+"s/s", r.Figures(&row).Rate, touched(row.Slices)
+		c.unit, c.value, c.busy = cmp.Or(row.Unit, "op")+"s/s", row.Rate(), touched(row.Slices)
 		if percent, ok := row.Metric("write-conflicts-percent"); ok {
 			c.conflicts = number(percent)
 		}
 		if row.Variant == measured.Reference {
 			c.stage = measured.Reference
-			c.noteIf(r.Figures(&row).Doubtful(), "unreliable")
+			c.noteIf(index.Figures(&row).Doubtful(), "unreliable")
 		} else {
-			if matrices[c.mode] == nil {
-				part := *r
-				part.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(other measured.Row) bool {
-					return other.Mode() != c.mode
-				})
-				matrices[c.mode] = rank.New(&part)
-			}
 			c.relate(matrices[c.mode])
 			c.noteIf(rank.Unequal(r, &row), "the variants do unequal work")
 		}
@@ -214,17 +213,16 @@ func throughputs(stage string, r *measured.Run) (list []record) {
 }
 
 func (c *record) relate(m *rank.Matrix) {
-	for _, b := range m.Cases(c.threads) {
-		if b.Row.FullName() != c.workload {
-			continue
-		}
-		if c.ratio = b.Rates(c.variant).Over(b.Rates(m.Baseline)); c.ratio.N > 0 {
-			c.baseline = m.Baseline
-		}
-		c.noteIf(b.Entries[c.variant].Unreliable, "unreliable")
-		for _, s := range b.Simplified {
-			c.noteIf(s.Variant == c.variant, "left out the work that needs "+s.Lacks)
-		}
+	b, found := m.Find(c.workload, c.threads)
+	if !found {
+		return
+	}
+	if c.ratio = b.Rates(c.variant).Over(b.Rates(m.Baseline)); c.ratio.N > 0 {
+		c.baseline = m.Baseline
+	}
+	c.noteIf(b.Entries[c.variant].Unreliable, "unreliable")
+	for _, s := range b.Simplified {
+		c.noteIf(s.Variant == c.variant, "left out the work that needs "+s.Lacks)
 	}
 }
 

@@ -48,8 +48,12 @@ func Warnings(v *verdict.Verdict) []string {
 			"The ranking uses microbenchmarks, because "+cmp.Or(when(v.Columns[verdict.Store].Cases == nil,
 				"this run has no figures from the store."), "not every variant ran in the store.")),
 	}
+	inRows := map[string][]string{}
+	for row, capabilities := range measured.Lacking(r.Headline()) {
+		inRows[row.Variant] = append(inRows[row.Variant], capabilities...)
+	}
 	for _, l := range v.Lines {
-		lacks := strings.Join(lacks(r, l), ", ")
+		lacks := strings.Join(lacks(r, l, inRows[l.Variant]), ", ")
 		list = append(list, when(lacks != "", l.Variant+" lacks "+lacks+", so it skips that work."))
 	}
 	shared := func(row *measured.Row) bool { return !row.Facts.Kind.OnStore() && rank.Oversubscribed(r, row.Threads) }
@@ -75,16 +79,13 @@ func unreliable(l *verdict.Line) bool { return l.Speedup != nil && l.Speedup.Unr
 
 func gcOff(row *measured.Row) bool { return row.GC == "off" }
 
-// lacks returns the missing capabilities for which a variant skipped any work.
-func lacks(r *measured.Run, l *verdict.Line) []string {
-	lacks, rows := slices.Clone(cmp.Or(l.Endurance, new(measured.Endurance)).Lacks), r.Headline()
+// lacks returns the missing capabilities for which a variant skipped any work. inRows has those of its rows.
+func lacks(r *measured.Run, l *verdict.Line, inRows []string) []string {
+	lacks := slices.Concat(cmp.Or(l.Endurance, new(measured.Endurance)).Lacks, inRows)
 	for _, s := range r.Skipped {
 		if s.Variant == l.Variant && s.Lacks != format.PlainCalls && s.Lacks != format.Vacuum { // said elsewhere
 			lacks = append(lacks, s.Lacks)
 		}
-	}
-	for _, row := range verdict.Only(rows, func(row *measured.Row) bool { return row.Variant == l.Variant }) {
-		lacks = append(lacks, row.Lacks(rows...)...)
 	}
 	for i := range lacks {
 		lacks[i] = strings.TrimPrefix(lacks[i], "core.")
