@@ -15,7 +15,7 @@ import (
 	"xidlab/internal/test/testsize"
 )
 
-var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a"}
+var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428", "088adb4e", "e7292471", "a40abbea", "5779202a", "894b85f9"}
 
 // storedVerdict returns the recommendation of a run, its scorecard, and the winners of its workloads.
 func storedVerdict(t *testing.T, title, file string) string {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestReleasedFilesOpenWhole(t *testing.T) {
-	for i, release := range strings.Fields("8fed4c3 90c6cc2 59fa929 9177428 088adb4e e7292471 a40abbea 5779202a") {
+	for i, release := range strings.Fields("8fed4c3 90c6cc2 59fa929 9177428 088adb4e e7292471 a40abbea 5779202a 894b85f9") {
 		t.Run(release, func(t *testing.T) {
 			testfile.Unpack(t, "../../../../cli/internal/compat/testdata/"+release+".zip")
 			s, err := LoadState("gate-state.json")
