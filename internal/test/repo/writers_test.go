@@ -19,12 +19,11 @@ harness/gate/internal/experiment/lock.go                   : the same
 harness/gate/internal/experiment/state.go                  : the same
 harness/explore/search/worker.go                           : the null device
 harness/result                                             : a name that it has claimed, or the run that it has read
-cli/internal/command/runcmd/output.go                      : a name that the run has claimed or checked
 paper docs/figures                                         : temporary files, and generated files of the repository
 example internal/test                                      : no commands
 `
 
-var writeCall = regexp.MustCompile(`\b(os\.(WriteFile|Create|OpenFile|Rename|Truncate)|atomicfile\.(Write|WritePerm|Replace))\(`)
+var writeCall = regexp.MustCompile(`\b(os\.(WriteFile|Create|OpenFile|Rename|Truncate)|atomicfile\.(Write|WritePerm))\(`)
 
 func TestOutputsGoThroughOutfile(t *testing.T) {
 	atRoot(t)

@@ -14,10 +14,10 @@ import (
 	"xidlab/harness/verdict"
 	"xidlab/harness/verdict/costs"
 	"xidlab/harness/verdict/scorecard"
-	"xidlab/internal/atomicfile"
 	"xidlab/internal/exit"
 	"xidlab/internal/format"
 	"xidlab/internal/measured"
+	"xidlab/internal/outfile"
 )
 
 // An output says how a run is shown.
@@ -86,7 +86,7 @@ func writeDrawings(page *report.Report, r *measured.Run, stem string) (paths str
 			paths = "plot     " + path + "\n"
 		}
 	}
-	if err = atomicfile.Replace(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) }); err == nil {
+	if err = outfile.ReportHTML.Replace(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) }); err == nil {
 		paths = "report   " + stem + ".html\n" + paths
 	}
 	return paths, cmp.Or(err, plotErr)
