@@ -51,6 +51,3 @@ func (x *Index) BaselineOf(row *Row) *Row {
 	want.Variant = x.Baseline
 	return x.baselines[want.Name()]
 }
-
-// BaselineOf is [Index.BaselineOf] for a single row.
-func (r *Run) BaselineOf(row *Row) *Row { return r.Index().BaselineOf(row) }

@@ -170,16 +170,19 @@ func twoRuns(a, b *measured.Run, o Options) (*comparison, error) {
 	}
 	c.Each = 1 - (1-o.confidence)/float64(len(rows))
 	mostMoved, driftKnown := [2]float64{1, 1}, false
+	moved := driftsBetween(a, b)
+	// The two runs may have named different baselines, so both get the default one.
+	baselinesA, baselinesB := (&measured.Run{Rows: a.Rows}).Index(), (&measured.Run{Rows: b.Rows}).Index()
 	for _, m := range rows {
 		l := newLine(m.a, m.b)
 		l.Row = m.a.Name()
 		least, most, known := 1.0, 1.0, true
 		if !c.Relative {
-			least, most, known = moved(a, b, m.a)
+			least, most, known = moved.of(m.a)
 			mostMoved[0], mostMoved[1] = min(mostMoved[0], least), max(mostMoved[1], most)
 			driftKnown = driftKnown || known
 		}
-		va, vb := c.samples(a, m.a, o), c.samples(b, m.b, o)
+		va, vb := c.samples(a, baselinesA, m.a, o), c.samples(b, baselinesB, m.b, o)
 		l.N, l.Dropped = len(va), len(m.a.Slices)-len(va)
 		if len(vb) < len(va) {
 			l.N, l.Dropped = len(vb), len(m.b.Slices)-len(vb)

@@ -38,5 +38,6 @@
 //     A key that changes with every sample is ignored, with a note. A key set within a package ends at its "ok" line.
 //   - Only time is judged, unless a line such as "Unit MB/s better=higher" adds a unit. With assume=exact in that line, one sample suffices.
 //   - -row matches Sum-8, example.com/p.Sum-8 or "Sum-8 store=disk".
+//   - A line that shows a crash or damage may have a secret. Only standard error quotes it, and whole.
 //   - The file x.bench stands for the run x.json if that lies beside it.
 package compare

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -43,10 +44,9 @@ func (l *caseLine) judgePairs(c *comparison, p pairs) {
 
 // samples returns the times per op of a row's undisturbed slices, or, between
 // machines, their ratios to those of the baseline.
-func (c *comparison) samples(r *measured.Run, row *measured.Row, o Options) (values []float64) {
+func (c *comparison) samples(r *measured.Run, baselines *measured.Index, row *measured.Row, o Options) (values []float64) {
 	if c.Relative {
-		plain := measured.Run{Rows: r.Rows} // the two runs may have named different baselines
-		if base := plain.BaselineOf(row); base != nil {
+		if base := baselines.BaselineOf(row); base != nil {
 			return pairUp(r, base, row, o).ratios
 		}
 		return nil
@@ -59,30 +59,46 @@ func (c *comparison) samples(r *measured.Run, row *measured.Row, o Options) (val
 	return values
 }
 
-// moved returns the least and the most, 1 among them, by which a reference row with
-// as many threads as row became slower from a to b. (Of others, if none has as many:
-// that of one thread says something too.) It is unknown, and not found, if there is
-// none in both runs.
-func moved(a, b *measured.Run, row *measured.Row) (least, most float64, found bool) {
-	least, most = 1, 1
-	for _, sameThreads := range []bool{true, false} {
-		for i := range a.Rows {
-			x := &a.Rows[i]
-			if x.Variant != measured.Reference || len(x.Slices) == 0 || sameThreads && x.Threads != row.Threads {
-				continue
-			}
-			for k := range b.Rows {
-				if y := &b.Rows[k]; len(y.Slices) > 0 && y.Name() == x.Name() {
-					ratio := median(y) / median(x)
-					least, most, found = min(least, ratio), max(most, ratio), true
-				}
-			}
-		}
-		if found {
-			break
+// A drift is the least and the most, 1 among them, by which some reference rows became slower from one run to another.
+type drift struct{ least, most float64 }
+
+func (d drift) with(ratio float64) drift {
+	return drift{min(cmp.Or(d.least, 1), ratio), max(cmp.Or(d.most, 1), ratio)}
+}
+
+// anyThreads is the key of the drift of all reference rows.
+const anyThreads = -1
+
+// drifts has the drift of the reference rows by their number of threads.
+type drifts map[int]drift
+
+func driftsBetween(a, b *measured.Run) drifts {
+	before := map[string]*measured.Row{}
+	for i := range a.Rows {
+		if row := &a.Rows[i]; row.Variant == measured.Reference && len(row.Slices) > 0 {
+			before[row.Name()] = row
 		}
 	}
-	return least, most, found
+	all := drifts{}
+	for i := range b.Rows {
+		row := &b.Rows[i]
+		if old := before[row.Name()]; old != nil && len(row.Slices) > 0 {
+			ratio := median(row) / median(old)
+			all[old.Threads], all[anyThreads] = all[old.Threads].with(ratio), all[anyThreads].with(ratio)
+		}
+	}
+	return all
+}
+
+// of returns the drift with as many threads as row. If no reference row has as many, the others say something too. It is
+// not found if the runs share no reference row.
+func (all drifts) of(row *measured.Row) (least, most float64, found bool) {
+	for _, threads := range []int{row.Threads, anyThreads} {
+		if d, ok := all[threads]; ok {
+			return d.least, d.most, true
+		}
+	}
+	return 1, 1, false
 }
 
 func median(row *measured.Row) float64 {
