@@ -34,7 +34,7 @@ var fileRules = map[string]fileRule{
 		`Mode\w+|Path(List)?Separator|(New)?File|file|fileStat|dirInfo|File(Info|Mode)|DirEntry|User\w+Dir|[eE]xecutable|` +
 		`TempDir|tempDir|(Create|Mkdir)Temp|Remove(All)?|removeAll`),
 	"syscall": allExcept(constants + `|Errno|Signal|Rusage|Rlimit|Time(val|spec)|Get(e?[ug]id|p?pid|env|pagesize|rusage|rlimit)|` +
-		`Std(in|out|err)|(Raw)?Conn|Termios|Stat_t|Fstat|Read|Write|Close|Mmap|Munmap|Madvise|errnoErr`),
+		`Std(in|out|err)|(Raw)?Conn|Termios|Stat_t|Fstat|Read|Write|Close|Mmap|Munmap|Madvise|errnoErr|rawSyscallNoError`),
 	"io/ioutil":     allExcept(`Discard|NopCloser|ReadAll|Temp(Dir|File)`),
 	"path/filepath": opening(`(Glob|Walk|EvalSymlinks)\w*`),
 	"runtime":       opening(`cgocall`),
