@@ -88,23 +88,25 @@
 // finds types by their names, as reflect2 does.
 //
 // A benchmark that can start a process counts as changed, because it may build and run any program of the repository.
-// That holds for equal binaries too, unless the working tree is committed and only Markdown files have changed. The
-// gate does not see a process that is started from C or by a raw system call.
+// That holds for equal binaries too.
+//
+// Any file of the working tree may differ from the base's, so the same references show whether a benchmark can open a
+// file. If it can only open files, it runs once while Linux records which ones. It is unchanged if those are equal on
+// both sides. That run is as long as a long sample if a third of the budget allows it, and otherwise at least as long
+// as a short one. A benchmark that can also ask for a file's size or existence is measured, and so are all that can
+// open a file if a symbolic link differs.
 //
 // The gate measures all benchmarks of a package in these cases:
 //
 //   - An initializer or TestMain reaches the change or can start a process, or the order of initialization has changed.
 //   - Assembly, C, an embedded file, the default GODEBUG or a dependency has changed. A newly linked package of the
 //     standard library counts as a dependency.
-//   - A package with cgo has changed, or imports one that has.
-//   - GOFLAGS has -gcflags or -asmflags, or the gate does not understand the compiler's listing.
-//   - There is a -setup, or a file in the repository has changed that could be data. This also applies to equal
-//     binaries.
+//   - GOFLAGS has -gcflags, -asmflags or -toolexec, or a profile guides the compiler, and the binaries differ.
+//   - The gate does not understand the compiler's listing.
+//   - There is a -setup, GOFLAGS has -exec, or a linked package has cgo. This also applies to equal binaries.
 //
-// Every changed or untracked file could be data, with two exceptions. Go sources, module files, Markdown files and
-// hidden files are data only in a testdata folder. Git-ignored files, and untracked files in the current folder, are
-// not data. The gate also misses a dependence on unused global variables, through false sharing or the Go GC. A
-// benchmark that is worse in every round of the first look is still measured in full.
+// The gate misses a dependence on unused global variables, through false sharing or the Go GC. A benchmark that is
+// worse in every round of the first look is still measured in full.
 //
 // # Long samples
 //
@@ -140,19 +142,21 @@
 //	removed, with -allow-removed       removed                    skipped
 //	calls b.Skip on both sides         skipped                    skipped
 //	optional, with only a first look   unmeasured                 skipped
+//	a gap                              gaps                       skipped
 //
-// The last five do not affect the exit code. If all benchmarks are new, the gate exits with 0. If some were removed and
-// none was compared, the run is INCONCLUSIVE. A benchmark with unchanged code has the field identical, and also
-// unreached if the binaries differ. Its long.status is agreed if the short verdict stands, and decided if the long
-// samples replace it. It is disputed if they contradict it without a verdict, which is INCONCLUSIVE. It is unchecked if
-// they were too few.
+// A gap is INCONCLUSIVE unless it is accepted. The five rows above it do not affect the exit code.
 //
-// The reports have the names of benchmarks and metrics, and the compiler's errors, but nothing that a benchmark prints.
-// If one fails or skips itself, the log gets the first line of its panic, or else its last 40 lines on each stream,
-// unchanged.
+// If all benchmarks are new, the gate exits with 0. If some were removed and none was compared, the run is
+// INCONCLUSIVE. A benchmark with unchanged code has the field identical, and also unreached if the binaries differ. Its
+// long.status is agreed if the short verdict stands, and decided if the long samples replace it. It is disputed if they
+// contradict it without a verdict, which is INCONCLUSIVE. It is unchecked if they were too few.
 //
-// An interrupted gate resumes from .git/xbench-gate, unless the code has changed. Give -fresh if other inputs have
-// changed.
+// The reports have the names of benchmarks and metrics, but nothing else that another program prints. If a benchmark
+// fails or skips itself, the log gets the first line of its panic, or else its last 40 lines on each stream, unchanged.
+// It gets all that a failed go command, git or -setup has printed.
+//
+// An interrupted gate resumes from .git/xbench-gate, unless a file has changed that could affect it. Give -fresh if an
+// input outside the repository has changed.
 //
 // # Differences from go test
 //
@@ -164,9 +168,10 @@
 //   - The base lacks the files that git ignores, unless -setup creates them. A replace directive or a symbolic link
 //     into the repository leads into the base's clone.
 //   - Both sides share HOME, TMPDIR, GOPATH, Go's caches and replaced modules outside the repository. An absolute
-//     path in the source or in -test-flags leads both to the same file. A go.work outside needs GOWORK=off.
+//     path in the source leads both to the same file. A go.work outside needs GOWORK=off.
 //   - A relative path that leaves the repository finds nothing on the base.
-//   - A variable that names git-ignored files keeps its path on the base, and a note names it.
+//   - A path to git-ignored files in a variable or in -test-flags stays as it is on the base. That is a gap if a
+//     benchmark can use it.
 //   - A benchmark must run a tool from -setup by its name. If the tool includes C or assembly of the repository, use
 //     an empty GOCACHE.
 //   - Packages are built with -trimpath unless they ask for source paths, and go vet does not run.
@@ -175,10 +180,10 @@
 //   - A goroutine that starts before the benchmark function is detected only if that waits for it. Else give -cpu 1,2.
 //   - A benchmark counts as hung after a tenth of the budget, and at least 5 s. TestMain gets three times that.
 //
-// On the base, a variable that names a path in the repository leads into the base's clone. If -setup fails because of
-// that or of GOBIN, and prints the missing path, the gate runs it again, up to four times. The command then gets the
-// caller's GOBIN, or up to 512 MiB of copies of the git-ignored files. A symbolic link that it makes to such files
-// leads to those in the working tree.
+// On the base, any other path of the repository in a variable or in -test-flags leads into the base's clone. If -setup
+// fails because of that or of GOBIN, and prints the missing path, the gate runs it again, up to four times. The command
+// then gets the caller's GOBIN, or up to 512 MiB of copies of the git-ignored files. A symbolic link that it makes to
+// such files leads to those in the working tree. Such copies and links are a gap.
 //
 // A failure on the base counts as repaired, with -allow-new, unless the base lacks a file that the benchmark may
 // need or the new code fails in the base's folder too. A run without a verdict removes its JUnit file and earlier

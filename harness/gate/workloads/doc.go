@@ -20,7 +20,8 @@
 // about -budget 15m. The workloads check their results, so a manager that loses a row is an ERROR. ../methods_test.go
 // lists what none of them times.
 //
-// The base must be release 0.9.0 or later. To measure a change to the store, let each side use its own code:
+// The base must be release 0.9.0 or later. Both sides use the working tree's harness, so a change to it is INCONCLUSIVE
+// without -accept harness. To measure a change to the store, let each side use its own code:
 //
 //	xbench gate -base main -pkg ./harness/gate/workloads -bench 'Workload/(ycsb|tpc)/rows=10000$/variant=epoch$'
 package workloads

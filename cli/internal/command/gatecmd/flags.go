@@ -50,7 +50,7 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.DurationVar(&f.Slice, "slice", f.Slice, "approximate duration of a short sample")
 	fs.DurationVar(&f.Long, "long", f.Long, "duration of the samples that check each verdict; 0 takes none")
 	fs.BoolVar(&f.MeasureIdentical, "measure-identical", false, "measure benchmarks in full even if their code is unchanged")
-	fs.Func("accept", "list a regression of the benchmark `NAME`, but do not fail;\n\trepeatable", f.addAccepted)
+	fs.Func("accept", "list a regression of the benchmark `NAME`, but do not fail; also\n\taccepts a gap that an INCONCLUSIVE run names; repeatable", f.addAccepted)
 	fs.Func("better", "judge custom metrics, `UNIT=DIRECTION,...`, such as\n\tMB/s=higher,queries/op=lower", f.addDirections)
 	fs.Func("test-flags", "pass these `FLAGS` to the benchmarks, such as '-short -size=10'", f.addTestFlags)
 	fs.StringVar(&f.Profiles, "profiles", "", "keep the profiles of each FAIL in `DIR` (default: below .git)")

@@ -52,7 +52,7 @@ EXIT CODES
   1    regression: see the lines that FAIL
   2    invalid arguments, or nothing fails and a line says ERROR:
        a benchmark does not build, crashes, hangs, or is on one side only; or all skip themselves
-  3    inconclusive: nothing fails, and not everything passes
+  3    inconclusive: nothing fails, and not everything passes or can be measured
   4    git or Go is missing, or a checkout, a write or the requested CPU pinning failed
   130  interrupted; the same command resumes
 `,
