@@ -91,7 +91,7 @@ func (e *Experiment) nested() (reports []Report) {
 		functions, _ := benchsource.Selected(e.sides.Unreached[dir], e.Targets[0].Bench, e.Skip) // Open has checked them
 		for _, name := range functions {
 			reports = append(reports, Report{Benchmark: Benchmark{Package: dir, Bench: name, CPUs: 1}, Verdict: Inconclusive,
-				Reason: "-pkg misses this module, which the change may affect: run the gate in it, and add -accept " + dir + " here"})
+				Reason: "-pkg misses its module: run the gate in it, and add -accept " + dir + " here"})
 		}
 	}
 	return reports

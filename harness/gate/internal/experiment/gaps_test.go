@@ -134,7 +134,8 @@ func BenchmarkFlag(b *testing.B) { data, _ := os.ReadFile(os.Args[len(os.Args)-1
 	t.Setenv("PATH", os.Getenv("PATH")+string(filepath.ListSeparator)+made) // no benchmark starts a process
 	o.TestArgs = []string{"-test.outputdir", filepath.Join(o.Dir, "pages")}
 	r := runGate(t, o)
-	if wantOutcomes(t, r, Fail, map[string]string{"Plain": "PASS", "Flag": "FAIL"}); r.Gaps != nil {
+	wantOutcomes(t, r, Fail, map[string]string{"Plain": "PASS", "Flag": "FAIL"})
+	if r.Gaps != nil {
 		t.Errorf("each side has its own pages, but the gaps are %v", r.Gaps)
 	}
 

@@ -16,7 +16,8 @@ import (
 // content of what is measured, including test data.
 func (e *Experiment) Key() (string, error) {
 	h := xxhash.New()
-	fmt.Fprintln(h, e.Rule, e.Slice, e.Disturbed, e.CPUs, e.First, e.Confirm, e.Benchmarks, e.Commit, e.sides.Trees[B].TestArgs(), e.untracked, e.Better)
+	fmt.Fprintln(h, e.Rule, e.Slice, e.Disturbed, e.CPUs, e.First, e.Confirm, e.Benchmarks, e.Commit, e.Better)
+	fmt.Fprintln(h, e.sides.Trees[B].TestArgs(), e.untracked)
 	for _, s := range slices.Sorted(slices.Values(os.Environ())) {
 		if strings.HasPrefix(s, "GO") && !strings.HasPrefix(s, "GOMAXPROCS=") { // GOGC, GODEBUG, ...
 			fmt.Fprintln(h, s)

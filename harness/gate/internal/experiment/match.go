@@ -157,8 +157,9 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p build.Pair, with
 				functions = []string{""}
 			}
 			e.Log.PrintErrors(pkg.Broken)
+			failure := &failedError{why: pkg.Broken.Error(), printed: foreign.Of(pkg.Broken)}
 			for _, name := range functions {
-				sides[side] = append(sides[side], entry{name: name, status: fails, reason: pkg.Broken.Error(), printed: foreign.Of(pkg.Broken)})
+				sides[side] = append(sides[side], failure.entry(name, fails))
 			}
 		case side == A && e.Base == "":
 			sides[A] = sides[B]
