@@ -137,17 +137,17 @@ func TestSummary(t *testing.T) {
 		expect("summary.md", text, exit.Usage)
 	}
 	for _, text := range []string{
-		"### PASS: against main\n", "Other text\n### ERROR: the gate ended without a verdict\n", "## Tests\n", "# Build\n",
-		"# Build\n\nAll tests passed.\n", "# Build\n\n- tests passed\n", "| a | b |\n|---|---|\n", "<details>\n",
+		"### PASS: against main\n", "Other text\n### ERROR: the gate ended without a verdict\n",
 	} {
 		expect("tmp.Ab3", text, exit.OK)
 	}
 	for _, text := range []string{
 		"module a\n", "# The jobs\nname: ci\n", "# A tool\n\nimport os\n", "a,b\n1,2\n", "goos: linux\n", "ok  \ta\t0.1s\n",
+		"## Build it\nall: tool\n", "> app@1.0.0 build\n",
 	} {
 		expect("file", text, exit.Usage)
 	}
-	for _, text := range []string{"tests passed", "[The run](run) passed.\n", "package a passed\n", "2026-01-01T10:00:00Z\n"} {
+	for _, text := range []string{"tests passed", "## Tests\n", "<details>\n", "[The run](run) passed.\n", "package a passed\n", "2026-01-01T10:00:00Z\n"} {
 		expect("summary.md", text, exit.OK)
 	}
 	t.Setenv("GITHUB_STEP_SUMMARY", "step")

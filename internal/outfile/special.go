@@ -16,6 +16,9 @@ func isStream(path string) bool {
 	return info.Mode()&(fs.ModeCharDevice|fs.ModeNamedPipe) != 0 || standardStream(path) != nil
 }
 
+// IsStdout reports whether an output at path goes to the standard output. The command's own text must not go there too.
+func IsStdout(path string) bool { return standardStream(path) == os.Stdout }
+
 // standardStream returns the standard output or error if path is a link to it, as /dev/stdout is, and otherwise nil.
 // A shell may have redirected it to a regular file. A new descriptor for that file would have an offset of its own.
 func standardStream(path string) *os.File {

@@ -90,8 +90,10 @@ EXIT CODES
 			return exit.UsageError(err)
 		}
 		words := inv.Out
-		if *dump {
+		if *dump || outfile.IsStdout(*output) {
 			words = inv.Log
+		}
+		if *dump {
 			if err := t.Dump(inv.Out); err != nil {
 				return err
 			}

@@ -27,6 +27,9 @@ func validate(ctx context.Context, inv *base.Invocation, f *predictFlags, path s
 	if err := outfile.Machine.Check(f.fit, inputs...); err != nil {
 		return err
 	}
+	if outfile.IsStdout(f.fit) {
+		inv.Out = inv.Log
+	}
 	file, err := newPrediction(inv, f, evidence.KindValidation)
 	if err != nil {
 		return err
