@@ -59,6 +59,7 @@ func TestCompareQuotesLinesOnlyInTheLog(t *testing.T) {
 		"panic":           results + "panic: " + long + "\n",
 		"only a panic":    "panic: " + long + "\n",
 		"nothing shared":  goTestLines("Y", 1, 100) + "fatal error: " + long + "\n",
+		"status":          results + "it said --- FAIL: " + secret + "\n",
 		"package":         results + "FAIL\tp\t0.1s " + long + "\n",
 		"nameless result": results + long + " 1\t5 ns/op\n",
 		"Unit line":       results + "Unit size better=" + long + "\n",

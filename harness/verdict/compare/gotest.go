@@ -55,6 +55,7 @@ var (
 	resultEnd      = regexp.MustCompile(`\d\t *\S+ ns/op.*`)
 	announcement   = regexp.MustCompile(`^(Benchmark[^\s\p{Ll}]\S*)$|^(Benchmark\S+) \d`)
 	statusLine     = regexp.MustCompile(`--- (FAIL|SKIP): (\S+)`)
+	testName       = regexp.MustCompile(`^(Benchmark|Test|Example|Fuzz)\S*`)
 	headerLine     = regexp.MustCompile(`(goos|^goarch|^pkg|^cpu):(?:\s+|$)(.*)`)
 	packageEnd     = regexp.MustCompile(`^(ok|FAIL)\s+(\S+)\s+(?:[\d.]+s|\(cached\)|\[.* failed\])`)
 	crashLine      = regexp.MustCompile(`(?:^|\t)(panic: |fatal error: |signal: |exit status \d{1,3})`)
@@ -262,7 +263,7 @@ func (p *outputParser) status(text string) bool {
 		problem := "was skipped"
 		if m[1] == "FAIL" {
 			problem = "failed"
-			p.complain(m[2] + " failed")
+			p.complainOf(text, cmp.Or(testName.FindString(m[2]), "a test")+" failed")
 		}
 		if strings.HasPrefix(m[2], "Benchmark") {
 			p.add(m[2], problem)
