@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"syscall"
 	"testing"
 
@@ -21,16 +22,22 @@ func TestNoProcessOutlivesTheGate(t *testing.T) {
 	const holder = `(echo started; exec sleep 3600) >"$HELD" 2>&1`
 	const benchmark = "package scratch\nimport (\"os/exec\"; \"testing\")\n" +
 		"func BenchmarkHolds(*testing.B) { exec.Command(\"sh\", \"-c\", `" + holder + "; true`).Run() }"
-	for name, c := range map[string]struct {
+	type gateCase struct {
 		files  repotest.Files
 		flags  []string
 		killed bool
-	}{
-		"-setup":           {nil, []string{"-setup", holder + "; true"}, true},
-		"git hook":         {repotest.Files{".git/hooks/post-checkout": "#!/bin/sh\n" + holder + "; true"}, nil, true},
-		"benchmark":        {repotest.Files{"holds_test.go": benchmark}, []string{"-bench", "Holds"}, true},
-		"server of -setup": {nil, []string{"-setup", "exec 3>\"$HELD\"; echo started >&3; sleep 3600 >&3 2>&3 & exit 1"}, false},
-	} {
+	}
+	cases := map[string]gateCase{
+		"-setup that ends its jobs": {nil, []string{"-setup", "trap '' TERM; kill 0; " + holder + "; true"}, true},
+		"-setup":                    {nil, []string{"-setup", holder + "; true"}, true},
+		"git hook":                  {repotest.Files{".git/hooks/post-checkout": "#!/bin/sh\n" + holder + "; true"}, nil, true},
+		"benchmark":                 {repotest.Files{"holds_test.go": benchmark}, []string{"-bench", "Holds"}, true},
+		"server of -setup":          {nil, []string{"-setup", "exec 3>\"$HELD\"; echo started >&3; sleep 3600 >&3 2>&3 & exit 1"}, false},
+	}
+	if runtime.GOOS == "linux" {
+		cases["another group"] = gateCase{nil, []string{"-setup", "timeout 1h sh -c '" + holder + "'; true"}, true}
+	}
+	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			c.files.Write(t, inScratch(t))
 			temp := t.TempDir()

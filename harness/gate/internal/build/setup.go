@@ -175,6 +175,9 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 			return err
 		}
 		s.setups = append(s.setups, group)
+		if err := group.Mark(cmd); err != nil {
+			return err
+		}
 		err = cmd.Run()
 		if _, failed := errors.AsType[*exec.ExitError](err); !failed || ctx.Err() != nil || try == setupTries-1 {
 			break
@@ -208,8 +211,8 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 		} else if t.checkout != nil && printed.Contains(t.top) {
 			why += "; the base lacks git-ignored files, which $XBENCH_WORKTREE has"
 		}
-		err = fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, why)
-		return &foreign.Error{Err: err, Heading: "-setup in " + t.Name + " printed", Printed: printed}
+		s.Log.Print("-setup in "+t.Name+" printed", printed)
+		return fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, why)
 	}
 	if i := slices.IndexFunc(own, func(name string) bool { return !installed[name].IsZero() }); i >= 0 {
 		s.Note(fmt.Sprintf("-setup installs %s, and %s has an older one that both sides would share; %s", own[i], t.usersGoBin(), goBinRemedy))

@@ -36,7 +36,7 @@ type Config struct {
 	Harness      string            // the import path of a package that reads no file of the repository, nor do its imports; or ""
 	TestArgs     []string          // further arguments of the test binaries
 	Note         func(text string) // receives each limitation of the comparison
-	Log          *foreign.Log      // receives the output of programs whose failure is only a note
+	Log          *foreign.Log      // receives the output of a failed Setup, and of programs whose failure is only a note
 
 	AfterSetup func() error // if set, it may change the entries of Tests
 }

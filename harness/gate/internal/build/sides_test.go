@@ -302,9 +302,13 @@ func TestSetupCommand(t *testing.T) {
 	_, dir := repotest.Files{"repo/go.mod": goModOf("m"), "repo/p/p_test.go": "package p\n"}.Committed(t)
 	o := options(t, filepath.Join(dir, "p"))
 	o.Setup = `[ $XBENCH_SIDE = work ] || { echo generating >&2; echo no schema >&2; echo done; exit 3; }`
+	var log strings.Builder
+	o.Log = foreign.NewLog(&log)
 	_, err := pairSides(t, o)
 	repotest.WantErrorLine(t, err, `^-setup failed in the base \w+ \(exit status 3\): the log has its output$`)
-	repotest.WantPrinted(t, err, "^generating\nno schema\ndone$")
+	if !strings.HasSuffix(log.String(), " printed:\n| generating\n| no schema\n| done\n") {
+		t.Errorf("the log has %q", log.String())
+	}
 
 	o.Checkout, o.Setup = nil, `echo "$XBENCH_SIDE $XBENCH_WORKTREE" >>log`
 	mustPairSides(t, o)

@@ -15,3 +15,6 @@ func (*Group) Kill() {}
 
 // Release does nothing on this system.
 func (*Group) Release() {}
+
+// Mark does nothing on this system.
+func (*Group) Mark(*exec.Cmd) error { return nil }
