@@ -31,7 +31,7 @@ func Refusal(log foreign.Text) string {
 		return "the compiler or linker was killed, so the machine probably lacks memory: allow more, or set GOFLAGS=-p=1"
 	case log.Contains("cannot find module providing package"): // go.mod lacks it, or it is a typo
 	case log.Matches(offline):
-		return "a Go module cannot be downloaded, and the log has the reason; connect to the network, set GOPROXY to a " +
+		return "a Go module cannot be downloaded (the log has the reason); connect to the network, set GOPROXY to a " +
 			"proxy that this machine can reach, or fill the module cache with go mod download"
 	}
 	return ""

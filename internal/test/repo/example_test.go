@@ -244,7 +244,6 @@ func TestUnusablePackages(t *testing.T) {
 	s.env = append(s.env, "XBENCH="+strings.TrimSpace(s.expect("go tool -n xbench >/dev/null 2>&1; go tool -n xbench", 0)))
 	for args, want := range map[string]string{
 		"run -with ./nameless":              `package mine has no New: add func New`,
-		"check -with ./broken":              `does not compile: broken/mine.go:\d+:\d+: m.cns undefined`,
 		"gate -base HEAD -with ./partial":   `does not implement core.Manager: add the method Ordered\(\) bool`,
 		"list -with ./sized":                `mine.go:\d+: the type of New is func\(size int\)`,
 		"list -with ./stamps":               `does not implement timestamp.Engine: change the method to Commit\(apply func\(ts uint64\)\)`,
@@ -263,6 +262,7 @@ func TestUnusablePackages(t *testing.T) {
 	} {
 		s.expect(`"$XBENCH" `+args, 2, `^xbench \w+: .*`+want+`.*\n$`)
 	}
+	s.expect(`"$XBENCH" check -with ./broken`, 2, `\n\| broken/mine.go:\d+:\d+: m.cns undefined.*\nxbench check: .*does not compile.*\n$`)
 	for _, args := range []string{"explore -variant rwmutex", "run -with ./mine", "predict -with ./mine"} {
 		s.expect(`GOMODCACHE="$PWD/none" GOPROXY=off "$XBENCH" `+args, 4, `cannot be downloaded .*go mod download\n`)
 	}
@@ -271,6 +271,6 @@ func TestUnusablePackages(t *testing.T) {
 	s.manager("typo", `"sync"`, `"sync"; _ "example.com/mvcc/absent"`)
 	s.expect(`printf 'module example.com/mvcc\ngo 1.26.0\nrequire xidlab v0.0.0\nreplace xidlab => "%s"\n' "$XIDLAB" >go.mod`, 0)
 	s.expect(`: >go.sum; GOMODCACHE="$PWD/none" GOPROXY=off "$XBENCH" run -with ./mine`, 4, `cannot be downloaded`)
-	s.expect(`cp "$XIDLAB/go.sum" . && GOPROXY=off "$XBENCH" run -with ./typo`, 2, `does not compile: .*mvcc/absent`)
+	s.expect(`cp "$XIDLAB/go.sum" . && GOPROXY=off "$XBENCH" run -with ./typo`, 2, `(?s)mvcc/absent.*does not compile`)
 	s.expect(`rm go.sum && echo 'module other' >go.mod && "$XBENCH" run -with ./mine`, 2, `does not require a current xidlab: run go mod edit`)
 }
