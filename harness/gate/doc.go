@@ -92,9 +92,9 @@
 //
 // Any file of the working tree may differ from the base's, so the same references show whether a benchmark can open a
 // file. If it can only open files, it runs once while Linux records which ones. It is unchanged if those are equal on
-// both sides. That run is as long as a long sample if a third of the budget allows it, and otherwise at least as long
-// as a short one. A benchmark that can also ask for a file's size or existence is measured, and so are all that can
-// open a file if a symbolic link differs.
+// both sides. That run is as long as a long sample if the budget allows it, and otherwise at least as long as a short
+// one. Like a measurement, it misses a file that is first opened after that. A benchmark that can also ask for a file's
+// size or existence is measured. So are all that can open a file, if a link to an outside folder differs.
 //
 // The gate measures all benchmarks of a package in these cases:
 //

@@ -35,6 +35,9 @@ func (s *Sides) affected(p *Pair) (packages [2][]string, err error) {
 			changed := pkg.facts.checksum != other.facts.checksum || other.Dir == "" ||
 				!slices.Equal(pkg.GoFiles, other.GoFiles) || pkg.Module.GoVersion != other.Module.GoVersion
 			own := t.InRepository(pkg.Dir) != ""
+			if _, watched := t.own(pkg.Dir); !watched && p.Access != NoAccess {
+				changed = true // it may read the files beside its source
+			}
 			switch {
 			case other.Dir == "" && !own:
 				return packages, fmt.Errorf("only %s links %s into the tests of %s", t.Name, path, p.Path)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -138,7 +139,9 @@ func (s *Sides) Hash(h io.Writer, layout uint64) error {
 	}
 	if c := s.Checkout; c != nil {
 		for _, file := range c.Changed {
-			fmt.Fprintln(h, file, host.HashFile(h, filepath.Join(c.Work, file)) == nil) // it may be gone
+			// It may be gone, or be a submodule. A link counts with its target.
+			target, _ := os.Readlink(filepath.Join(c.Work, file))
+			fmt.Fprintln(h, file, target, host.HashFolder(h, host.Resolved(filepath.Join(c.Work, file))) == nil)
 		}
 	}
 	return errors.Join(host.HashFolder(h, s.Trees[Base].goBin()), host.HashFolder(h, s.Trees[Work].goBin()))

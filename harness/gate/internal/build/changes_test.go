@@ -287,6 +287,7 @@ func TestChangesBeyondThePackage(t *testing.T) {
 	testsize.Compiles(t)
 	type files = repotest.Files
 	const plain = "package q\n//go:noinline\nfunc F() {}\n"
+	const reader = "package d\nimport \"os\"\nvar Read = os.ReadFile\n"
 	for name, c := range map[string]struct {
 		before, after files
 		flags, want   string
@@ -311,6 +312,12 @@ func TestChangesBeyondThePackage(t *testing.T) {
 			files{"repo/go.mod": "module m\ngo 1.24\nrequire d.org/d v1.0.0\n", "repo/d.go": "package p\nimport _ \"d.org/d\"",
 				"repo/vendor/modules.txt": "# d.org/d v1.0.0\n## explicit\nd.org/d\n", "repo/vendor/d.org/d/d.go": "package d"},
 			files{"repo/vendor/d.org/d/d.go": "package d // new"}, "-mod=vendor", "the dependency d.org/d has changed"},
+		"files of a dependency": {
+			files{"repo/go.mod": "module m\ngo 1.24\nrequire d v0.0.0\nreplace d => ../d1\n", "repo/d.go": "package p\nimport _ \"d\"",
+				"d1/go.mod": "module d", "d1/d.go": reader, "d2/go.mod": "module d", "d2/d.go": reader},
+			files{"repo/go.mod": "module m\ngo 1.24\nrequire d v0.0.0\nreplace d => ../d2\n", "repo/q/q.go": plain + "// new"},
+			"", "the dependency d has changed"},
+		"profile": {nil, files{"repo/q/q.go": plain + "// new", "repo/default.pgo": ""}, "", "a profile guides"},
 		"cgo": {
 			files{"repo/q/c.go": "package q\n// int x = 1;\nimport \"C\""},
 			files{"repo/q/c.go": "package q\n// int x = 2;\nimport \"C\""}, "", "m/q uses cgo"},

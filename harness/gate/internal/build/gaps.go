@@ -64,7 +64,7 @@ func (s *Sides) compareToolchains() {
 			what = "the " + newLine + " line"
 		}
 		s.addGap(toolchainGap, fmt.Sprintf("%s changed from %s to %s, but both sides are built with %s; "+
-			"run go test -bench with each, and use xbench compare", what, cmp.Or(was, "none"), cmp.Or(is, "none"), b.GOVERSION))
+			"run go test -bench with each as GOTOOLCHAIN, and use xbench compare", what, cmp.Or(was, "none"), cmp.Or(is, "none"), b.GOVERSION))
 		return
 	}
 }

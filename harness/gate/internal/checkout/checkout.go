@@ -60,7 +60,7 @@ func (r *Repo) CheckOut(ctx context.Context, dir, commit string, same []string) 
 		err = c.completeRepository(ctx, ".", []string{r.GitDir, r.common})
 	}
 	if err == nil {
-		c.Changed, err = r.files(ctx, "diff", "-z", "--name-only", "--no-renames", commit, "--")
+		c.Changed, err = r.files(ctx, "diff", "-z", "--name-only", "--no-renames", "--ignore-submodules=none", commit, "--")
 	}
 	if err == nil {
 		var added []string

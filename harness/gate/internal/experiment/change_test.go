@@ -77,7 +77,7 @@ func TestIdentity(t *testing.T) {
 	testtext.Matches(t, printed(t, judge(t, o)),
 		`same.X +PASS +1000 +1000 +identical`, `paths.X +PASS +1000 +1000 +identical`,
 		`linked.X +PASS .* 7 `, `embed.X +PASS .* 7 `,
-		`init.X +FAIL`, `they can open a file.*: see init.init\n`)
+		`init.X +FAIL`, `measured in full, because they (can )?open`)
 	o.Targets[0].Packages, o.Setup = []string{"./same"}, "true"
 	testtext.Matches(t, printed(t, judge(t, o)), `X +PASS .* 7 `, `measured in full, because -setup`)
 	o.Targets[0].Packages, o.Setup, o.ReadsNoFiles = []string{"./init"}, "", true // the look finds that this is false

@@ -145,7 +145,7 @@ func (e *Experiment) accept(reports []Report, gaps []Gap) {
 			}
 		}
 		if !used {
-			e.note(fmt.Sprintf("-accept %s has no effect: no benchmark of that name fails or is inconclusive", name))
+			e.note(fmt.Sprintf("-accept %s has no effect: no benchmark or gap of that name fails or is inconclusive", name))
 		}
 	}
 }

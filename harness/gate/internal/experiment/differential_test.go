@@ -34,8 +34,8 @@ func up(dir string) string {
 	return ""
 }
 func BenchmarkFAILWalkToGit(b *testing.B) { takes(b, size(up(wd)+"/size")) }
-func BenchmarkPASSHiddenFolders(b *testing.B) { takes(b, 9000/(size("none")+strings.Count(wd, "/."))) }
-func BenchmarkPASSPathLength(b *testing.B) { takes(b, 1000*size("none")); b.ReportMetric(float64(len(wd)), "B/op") }
+func BenchmarkPASSHiddenFolders(b *testing.B) { os.Stat(wd); takes(b, 9000/(1+strings.Count(wd, "/."))) }
+func BenchmarkPASSPathLength(b *testing.B) { os.Stat(wd); takes(b, 1000); b.ReportMetric(float64(len(wd)), "B/op") }
 func BenchmarkFAILRepositoryName(b *testing.B) { slowerIf(b, filepath.Base(filepath.Dir(wd)) == "001") }
 func BenchmarkFAILExecutable(b *testing.B) { slowerIf(b, up(os.Args[0]) == "" && filepath.Base(os.Args[0]) == "p.test") }
 func BenchmarkFAILHistory(b *testing.B) { takes(b, 1000*len(output("git", "show", "HEAD:size"))) }
@@ -86,7 +86,7 @@ func BenchmarkFAILStack(b *testing.B) {
 			repotest.Commit(t, o.Dir)
 			r := runGate(t, o)
 			for _, b := range r.Benchmarks {
-				if !strings.HasPrefix(b.Bench, "Benchmark"+string(b.Verdict)) || b.Identical { // each benchmark can open a file
+				if !strings.HasPrefix(b.Bench, "Benchmark"+string(b.Verdict)) || b.Identical { // each benchmark can look at files
 					t.Errorf("%s: %s, identical %v: %s", b.ID(), b.Verdict, b.Identical, b.Reason)
 				}
 			}

@@ -15,13 +15,13 @@ import (
 	"xidlab/internal/test/testtext"
 )
 
-// lateReader has a benchmark for each file. It reads the file only in a run that is as long as a sample,
+// lateReader has a benchmark for each file. It reads the file only in a sample or a run of 2 ms,
 // so the listing and the first look see no difference.
 func lateReader(files map[string]string) string {
 	source := `func late(b *testing.B, file string) {
 	takes(b, 1000)
 	for _, arg := range os.Args {
-		if b.N > 1 && (arg[len(arg)-1] == 'x' || arg == "-test.benchtime=1ms") { data, _ := os.ReadFile(file); takes(b, 1000+1000*len(data)) }
+		if b.N > 1 && (arg[len(arg)-1] == 'x' || arg == "-test.benchtime=2ms") { data, _ := os.ReadFile(file); takes(b, 1000+1000*len(data)) }
 	}
 }
 func BenchmarkPlain(b *testing.B) { takes(b, 1000) }
@@ -45,6 +45,7 @@ func BenchmarkSize(b *testing.B) { info, _ := os.Stat("x.md"); takes(b, 1000+100
 		tracked[files[name]] = "«|// more»"
 	}
 	o := change(t, tracked)
+	o.Long = 2 * time.Millisecond
 	repotest.Files{"x.bin": "more", "x.txt": "more", "out/x.pprof": "more"}.Write(t, o.Dir)
 	want := map[string]string{"Plain": "PASS", "Same": "PASS", "Size": "FAIL"}
 	for name := range files {
@@ -52,12 +53,33 @@ func BenchmarkSize(b *testing.B) { info, _ := os.Stat("x.md"); takes(b, 1000+100
 	}
 	r := runGate(t, o)
 	wantOutcomes(t, r, Fail, want)
-	testtext.Matches(t, printed(t, r), `Plain +PASS .*identical`, `they can open a file.*: see m.BenchmarkSize, m.late\n`)
+	testtext.Matches(t, printed(t, r), `Plain +PASS .*identical`, `they can look at files .* in m.BenchmarkSize\n`)
 	same := `Same +PASS .* 7 `
 	if runtime.GOOS == "linux" {
-		same = `(?s)Same +PASS [^\n]*identical.*1 benchmark with unchanged code can open files, but opened none that differs in a run of 1ms`
+		same = `(?s)Same +PASS [^\n]*identical.*open a file that differs between the sides: .ci/x, .*1 benchmark with unchanged code can open files, but opened none that differs in a run of 2ms`
 	}
 	testtext.Matches(t, printed(t, r), same)
+}
+
+func TestWatchIsAsLongAsTheBudgetAllows(t *testing.T) {
+	for _, c := range []struct {
+		suspects, changed, sides int
+		want                     time.Duration
+	}{
+		{1, 0, 1, time.Second}, {100, 0, 1, 600 * time.Millisecond}, {100, 0, 2, 300 * time.Millisecond},
+		{100, 15, 1, 400 * time.Millisecond}, {1000, 1000, 1, 22222 * time.Microsecond}, {10_000, 0, 1, 10 * time.Millisecond},
+	} {
+		now := func() time.Time { return time.Time{} }
+		e := &Experiment{Options: Options{Slice: 10 * time.Millisecond, Long: time.Second}, budget: &budget{total: 100 * time.Second, now: now}}
+		g := &group{}
+		for range c.suspects + c.changed {
+			g.candidates = append(g.candidates, &candidate{sides: [2]entry{{status: works}, {status: works}}})
+		}
+		e.groups = []*group{g}
+		if got, _ := e.planWatch(g.candidates[:c.suspects], c.sides); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
 }
 
 // The working tree opens no file that differs.
@@ -70,6 +92,7 @@ func TestRemovedFilesAndLinksAreDifferences(t *testing.T) {
 				t.Fatal(err)
 			}
 			edit.Write(t, o.Dir)
+			o.Long = 2 * time.Millisecond
 			testtext.Matches(t, printed(t, runGate(t, o)), `Data +PASS .* 7 `, `Plain +PASS .*identical`)
 		})
 	}
@@ -78,6 +101,7 @@ func TestRemovedFilesAndLinksAreDifferences(t *testing.T) {
 func TestResumingNoticesFilesOutsideGit(t *testing.T) {
 	testsize.Compiles(t)
 	o := change(t, map[string]string{".gitignore": "*.bin", "p_test.go": lateReader(map[string]string{"Data": "x.bin"})})
+	o.Long = 2 * time.Millisecond
 	key := func(file, content string, written time.Time) string {
 		t.Helper()
 		testfile.Write(t, filepath.Join(o.Dir, file), content)
@@ -119,6 +143,7 @@ func TestGapIsInconclusiveInEveryReport(t *testing.T) {
 			t.Errorf("with -accept %s:\n%s", name, printed(t, r))
 		}
 	}
+	e.Accept = []string{"toolchain"}
 	testtext.Matches(t, reportText(t, e.Result(s).WriteTable), `^PASS: .*-accept allows toolchain`)
 }
 

@@ -2,9 +2,9 @@ package experiment
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"maps"
 	"slices"
 	"time"
 
@@ -19,117 +19,112 @@ import (
 // For example, a benchmark reads testdata/a.json, and the change edits the README. The benchmark runs once, while the
 // kernel records what is opened. Both sides have the same a.json, so they run the same code on the same input.
 //
-// That run is as long as a long sample, if a third of the budget allows it, and never shorter than a short one. So it
-// opens every file that a measurement of that length would.
+// That run is as long as a long sample if the budget allows it, and never shorter than a short one. So it opens every
+// file that a measurement of that length would.
 func (e *Experiment) watchInputs(ctx context.Context) error {
 	var suspects []*candidate
+	var unwatchable []string
 	for _, g := range e.groups {
 		for _, c := range g.candidates {
-			if c.compared() && c.opener.Function != "" {
+			switch {
+			case !c.compared() || c.opener.Function == "":
+			case c.opener.Watchable:
 				suspects = append(suspects, c)
+			default:
+				unwatchable = append(unwatchable, profdiff.ShortName(c.opener.Function))
 			}
 		}
 	}
-	e.clearSuspects(ctx, slices.DeleteFunc(slices.Clone(suspects), func(c *candidate) bool { return !c.opener.Watchable }))
-	var openers []string
-	for _, c := range suspects {
-		if c.opensFiles {
-			openers = append(openers, profdiff.ShortName(c.opener.Function))
-		}
+	e.noteInFull("they can look at files that may differ between the sides, in ", unwatchable)
+	if len(suspects) == 0 {
+		return nil
 	}
-	if len(openers) > 0 {
-		slices.Sort(openers)
-		e.note(inFull + "they can open a file that differs between the sides: see " + format.First(slices.Compact(openers), 3))
+	sides, err := watch.NewSides([2]string{A: e.base.Top, B: e.base.Work})
+	if err != nil {
+		e.note(inFull + "they can open files, which the gate cannot watch: " + err.Error())
+		return nil
 	}
+	defer sides.Close()
+	e.clearSuspects(ctx, suspects, sides)
 	return ctx.Err()
 }
 
+// noteInFull ends a cause with the first names, if there are any.
+func (e *Experiment) noteInFull(cause string, names []string) {
+	if len(names) > 0 {
+		e.note(inFull + cause + format.First(slices.Compact(slices.Sorted(slices.Values(names))), 3))
+	}
+}
+
 // clearSuspects marks those as unaffected that open only equal files. After any failure, a benchmark stays suspect.
-func (e *Experiment) clearSuspects(ctx context.Context, suspects []*candidate) {
-	if len(suspects) == 0 {
-		return
-	}
-	inputs := e.watchTrees()
-	if inputs == nil {
-		return
-	}
-	defer inputs.close()
-	// Package testing raises the count in steps, so a run takes up to twice its length.
-	runs, reserve := time.Duration(len(suspects)*len(inputs.trees)), e.Left()/2
-	length := max(min(e.Left()/3/runs/2, e.Long), e.Slice).Round(time.Microsecond)
+func (e *Experiment) clearSuspects(ctx context.Context, suspects []*candidate, sides *watch.Sides) {
+	length, reserve := e.planWatch(suspects, len(sides.Trees))
+	var differing, unwatched []string
 	cleared := 0
 	for _, c := range suspects {
-		// Most inputs are opened before the first iteration, which shows a difference at little cost.
-		if e.Left() > reserve && e.opensOnlyEqualFiles(ctx, c, inputs, 0) && e.opensOnlyEqualFiles(ctx, c, inputs, length) {
+		file, err := "", errTimeUp
+		if e.Left() > reserve { // most inputs are opened before the first iteration, where a difference shows at little cost
+			file, err = e.differingInput(ctx, c, sides, 0)
+		}
+		if file == "" && err == nil {
+			file, err = e.differingInput(ctx, c, sides, length)
+		}
+		switch {
+		case err != nil:
+			unwatched = append(unwatched, c.String())
+		case file != "":
+			differing = append(differing, file)
+		default:
 			c.exposure, c.opensFiles = unaffected, false
 			cleared++
 		}
 	}
-	if cleared > 0 {
-		e.note(fmt.Sprintf("%s with unchanged code can open files, but opened none that differs in a run of %v",
-			format.Plural(cleared, "benchmark"), length.Round(time.Millisecond)))
+	e.noteInFull("they open a file that differs between the sides: ", differing)
+	e.noteInFull("they can open files, and the run that watches those failed or had no time: ", unwatched)
+	if cleared == 0 {
+		return
 	}
+	text := fmt.Sprintf("%s with unchanged code can open files, but opened none that differs in a run of %v",
+		format.Plural(cleared, "benchmark"), length.Round(time.Millisecond))
+	if length < e.Long {
+		text += "; a file that is opened later is missed, and a larger -budget makes that run longer"
+	}
+	e.note(text)
 }
 
-// watchedTrees are the sides whose opened files are recorded.
-type watchedTrees struct {
-	tops  [2]string
-	trees map[Side]*watch.Tree
-	equal map[string]bool // the names that were compared, and found equal
+// planWatch returns the length of each watched run, and the part of the budget that must stay. The changed benchmarks keep
+// what they need, up to two thirds of it. The first look keeps a tenth.
+func (e *Experiment) planWatch(suspects []*candidate, sides int) (length, reserve time.Duration) {
+	others := e.listedRound()
+	var overhead time.Duration
+	for _, c := range suspects {
+		others -= e.blockCost(c)
+		overhead += 2 * c.sides[B].cost
+	}
+	left := e.Left()
+	reserve = min(left/10+2*ampleBlocks*others, left/3*2)
+	each := ((left-reserve)/time.Duration(sides) - overhead) / time.Duration(len(suspects))
+	// Package testing raises the count in steps, so a run takes longer than its length.
+	return max(min(each/3*2, e.Long), e.Slice).Round(time.Microsecond), reserve
 }
 
-// watchTrees returns nil if the system cannot watch the files, or if a symbolic link differs.
-func (e *Experiment) watchTrees() *watchedTrees {
-	w := &watchedTrees{tops: [2]string{A: e.base.Top, B: e.base.Work}, trees: map[Side]*watch.Tree{}, equal: map[string]bool{}}
-	// Opening a missing file leaves no record. So if the base may have a file that the working tree lacks, it runs too.
-	sides := []Side{B}
-	if slices.ContainsFunc(e.base.Changed, func(name string) bool {
-		old, errOld := os.Lstat(filepath.Join(e.base.Top, name))
-		now, errNow := os.Lstat(filepath.Join(e.base.Work, name))
-		return errOld == nil && (errNow != nil || !old.Mode().IsRegular() || !now.Mode().IsRegular())
-	}) {
-		sides = append(sides, A)
-	}
-	for _, side := range sides {
-		tree, err := watch.New(w.tops[side])
-		if err == nil {
-			w.trees[side] = tree
-		}
-		if err != nil || slices.ContainsFunc(tree.Links, func(name string) bool { return !watch.Same(w.tops, name) }) {
-			w.close()
-			return nil
-		}
-	}
-	return w
-}
-
-func (w *watchedTrees) close() {
-	for _, tree := range w.trees {
-		tree.Close()
-	}
-}
-
-// opensOnlyEqualFiles runs a benchmark on each watched side. The length 0 stands for one iteration.
-func (e *Experiment) opensOnlyEqualFiles(ctx context.Context, c *candidate, w *watchedTrees, length time.Duration) bool {
-	for side, tree := range w.trees {
-		if _, err := tree.Opened(); err != nil { // this forgets what the gate itself has opened
-			return false
-		}
-		r := e.lookRunner(side, []*candidate{c}, e.First[0])
-		r.timeout += 4 * length
-		if _, err := r.sample(ctx, c.Benchmark, query{length: length}.benchtime()); err != nil {
-			return false
-		}
+// differingInput runs a benchmark on each watched side, and returns a file that it has opened and that differs, or "".
+// The length 0 stands for one iteration.
+func (e *Experiment) differingInput(ctx context.Context, c *candidate, sides *watch.Sides, length time.Duration) (string, error) {
+	for side, tree := range sides.Trees {
+		_, forgotten := tree.Opened() // by the gate itself
+		r := e.lookRunner(Side(side), []*candidate{c}, e.First[0])
+		r.timeout += e.Slice + 4*length
+		_, failure := r.sample(ctx, c.Benchmark, query{length: length}.benchtime())
 		opened, err := tree.Opened()
-		if err != nil {
-			return false
+		if err := errors.Join(forgotten, failure, err); err != nil {
+			return "", err
 		}
-		for name := range opened {
-			if !w.equal[name] && !watch.Same(w.tops, name) {
-				return false
+		for _, name := range slices.Sorted(maps.Keys(opened)) {
+			if !sides.Same(name) {
+				return name, nil
 			}
-			w.equal[name] = true
 		}
 	}
-	return true
+	return "", nil
 }

@@ -27,7 +27,7 @@ func BenchmarkReads(b *testing.B) { text, _ := os.ReadFile("README.md"); takes(b
 	r := runGate(t, o)
 	testtext.Matches(t, printed(t, r), `Tune +PASS .* 7 `, `Fill +PASS +1000 +1000 +unchanged code`, `Slower +FAIL`,
 		`Tuned +INCONCLUSIVE .*worse after the earlier`, `Has +INCONCLUSIVE .*worse after the earlier`,
-		`Reads +FAIL`, `they can open a file.*: see m.BenchmarkReads\n`, `; 5 measured, 1 with unchanged code\n`)
+		`Reads +FAIL`, `measured in full, because they (can )?open`, `; 5 measured, 1 with unchanged code\n`)
 	testtext.Matches(t, reportText(t, r.WriteJSON), `"identical": true,\s+"unreached": true`)
 
 	o.Targets[0].Bench, o.Identity = "Fill", false

@@ -5,13 +5,13 @@ package watch
 import "errors"
 
 // A Tree cannot be watched on this system.
-type Tree struct{ Links []string }
+type Tree struct{ links []string }
 
-// New fails on this system.
-func New(string) (*Tree, error) { return nil, errors.ErrUnsupported }
+var errUnsupported = errors.New("that needs Linux")
+
+func newTree(string) (*Tree, error) { return nil, errUnsupported }
+func (*Tree) follow(string) error   { return errUnsupported }
+func (*Tree) close()                {}
 
 // Opened fails on this system.
-func (*Tree) Opened() (map[string]bool, error) { return nil, errors.ErrUnsupported }
-
-// Close does nothing on this system.
-func (*Tree) Close() {}
+func (*Tree) Opened() (map[string]bool, error) { return nil, errUnsupported }
