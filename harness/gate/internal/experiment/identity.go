@@ -63,6 +63,9 @@ func (e *Experiment) markUnreached(ctx context.Context) error {
 		useful := e.Reach && !f.identical || f.identical && f.access == build.VisibleAccess
 		if e.inFullBecause(pkg) != "" && (ample || f.identical) {
 			useful = false
+			if f.access == build.HiddenAccess { // without the symbols, excuse finds no unchanged code to give a reason for
+				e.note(inFull + e.inFullBecause(pkg))
+			}
 		}
 		if useful && slices.ContainsFunc(g.candidates, (*candidate).compared) && !slices.Contains(pairs, pkg) {
 			pairs = append(pairs, pkg)

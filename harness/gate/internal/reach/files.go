@@ -57,11 +57,11 @@ var fileRules = map[string]fileRule{
 	"debug/plan9obj":  opening(`Open\w*`),
 }
 
-// systemFilesOnly has the other standard packages that import one of those. They open only files of the system and
-// temporary ones, or they start a process, which counts as reaching the change.
-var systemFilesOnly = strings.Fields(`archive/tar crypto/x509 encoding/gob expvar flag fmt go/ast go/printer go/scanner
-	go/types log log/syslog mime mime/multipart net net/http/cgi net/http/fcgi net/http/httptest net/http/pprof os/exec
-	os/signal os/user runtime/debug runtime/pprof testing text/scanner time time/tzdata`)
+// systemFilesOnly has the other standard packages that import one of those, from Go 1.21 to 1.28. They open only files of
+// the system and temporary ones, or they start a process, which counts as reaching the change.
+var systemFilesOnly = strings.Fields(`archive/tar crypto/rand crypto/x509 encoding/gob expvar flag fmt go/ast go/printer
+	go/scanner go/types log log/syslog mime mime/multipart net net/http/cgi net/http/fcgi net/http/httptest net/http/pprof
+	os/exec os/signal os/user runtime/coverage runtime/debug runtime/pprof testing text/scanner time time/tzdata`)
 
 // OpensFile reports whether a name of a standard package can open a file whose path the caller has chosen. The empty
 // name stands for any name.

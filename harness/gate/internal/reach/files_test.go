@@ -49,7 +49,7 @@ func TestEachBenchmarkCostsAConstant(t *testing.T) {
 }
 
 func TestPackageOfALaterGoIsUnreviewed(t *testing.T) {
-	if !Unreviewed("later", []string{"io", "os"}) || Unreviewed("later", []string{"io"}) || Unreviewed("fmt", []string{"os"}) {
+	if !Unreviewed("later", []string{"io", "os"}) || Unreviewed("later", []string{"io"}) || Unreviewed("crypto/rand", []string{"os"}) {
 		t.Error("exactly an unknown package that imports os is unreviewed")
 	}
 }
