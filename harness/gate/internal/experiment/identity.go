@@ -60,14 +60,13 @@ func (e *Experiment) markUnreached(ctx context.Context) error {
 	var pairs []string
 	for _, g := range e.groups {
 		pkg, f := g.pkg.Path, e.facts(g.pkg.Path)
-		useful := e.Reach && !f.identical || f.identical && f.access == build.VisibleAccess
-		if e.inFullBecause(pkg) != "" && (ample || f.identical) {
-			useful = false
+		switch {
+		case !slices.ContainsFunc(g.candidates, (*candidate).compared) || slices.Contains(pairs, pkg):
+		case e.inFullBecause(pkg) != "" && (ample || f.identical):
 			if f.access == build.HiddenAccess { // without the symbols, excuse finds no unchanged code to give a reason for
 				e.note(inFull + e.inFullBecause(pkg))
 			}
-		}
-		if useful && slices.ContainsFunc(g.candidates, (*candidate).compared) && !slices.Contains(pairs, pkg) {
+		case e.Reach && !f.identical, f.identical && f.access == build.VisibleAccess:
 			pairs = append(pairs, pkg)
 		}
 	}
