@@ -139,12 +139,20 @@ func (s *Sides) Hash(h io.Writer, layout uint64) error {
 	}
 	if c := s.Checkout; c != nil {
 		for _, file := range c.Changed {
-			// It may be gone, or be a submodule. A link counts with its target.
-			target, _ := os.Readlink(filepath.Join(c.Work, file))
-			fmt.Fprintln(h, file, target, host.HashFolder(h, host.Resolved(filepath.Join(c.Work, file))) == nil)
+			fmt.Fprintln(h, file, hashChanged(h, filepath.Join(c.Work, file)) == nil) // it may be gone
 		}
 	}
 	return errors.Join(host.HashFolder(h, s.Trees[Base].goBin()), host.HashFolder(h, s.Trees[Work].goBin()))
+}
+
+// hashChanged writes a file, a submodule or a link to h. It does not enter the folder of a link, which may be of any size.
+func hashChanged(h io.Writer, file string) error {
+	if info, err := os.Lstat(file); err == nil && info.IsDir() {
+		return host.HashFolder(h, file)
+	}
+	target, _ := os.Readlink(file) // any other file has no target
+	fmt.Fprintln(h, target)
+	return host.HashFile(h, file)
 }
 
 func hashInputs(h io.Writer, binary string, pkg Package) error {
