@@ -1,5 +1,10 @@
 package core
 
+import (
+	"errors"
+	"fmt"
+)
+
 // A Snapshot is the set of transactions whose writes a reader sees: those that
 // had committed at one instant, and its owner (the transaction that took it, if
 // any) unless the owner rolls back.
@@ -154,6 +159,16 @@ type Holder interface {
 	Release(token uint64) bool
 }
 
+// A LiveHolder is a [Holder] that can tell whether a guard has ended. [Guard.Err] needs one.
+type LiveHolder interface {
+	Holder
+
+	// Live reports whether the guard that token names is live. It must report false before the guard's Release lets
+	// the horizon move or a prune run. It is called concurrently with Release, and after each read, so it should take no
+	// shared lock.
+	Live(token uint64) bool
+}
+
 // NewGuard builds a guard of s, for use by managers. Releasing it calls holder
 // with token. A holder must never reuse a token.
 func NewGuard(s Snapshot, holder Holder, token uint64) Guard { return Guard{s, holder, token} }
@@ -165,3 +180,26 @@ func SetGuard(g *Guard, holder Holder, token uint64) { g.holder, g.token = holde
 // Release ends the guard and reports true. Further calls, on any copy, do
 // nothing and report false. If calls race, exactly one reports true.
 func (g Guard) Release() bool { return g.holder != nil && g.holder.Release(g.token) }
+
+// Err returns nil while the guard is live, and an error that wraps [ErrTooOld] after its Release. During a Release it
+// may return either. The zero Guard has ended.
+//
+// If another goroutine may release the guard, call Err after each read. A result of nil means that the guard was live
+// for the whole read. Otherwise discard what was read: the vacuum may have removed a version, which no lookup reports.
+//
+// If the guard's holder is not a [LiveHolder], Err returns an error that wraps [errors.ErrUnsupported].
+func (g Guard) Err() error {
+	h, ok := g.holder.(LiveHolder)
+	switch {
+	case ok && h.Live(g.token):
+		return nil
+	case ok || g.holder == nil:
+		return errGuardEnded
+	}
+	return errNoLive
+}
+
+var (
+	errGuardEnded = fmt.Errorf("the guard was released: %w", ErrTooOld)
+	errNoLive     = fmt.Errorf("the manager cannot tell whether a guard is live; make its holder a core.LiveHolder: %w", errors.ErrUnsupported)
+)

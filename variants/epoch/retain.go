@@ -33,7 +33,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 }
 
 // RetainSnapshot registers an existing snapshot. It returns [core.ErrTooOld] if a horizon, a
-// compaction or a prune has passed the snapshot. No prune does so while its owner protects it.
+// compaction or a prune has passed the snapshot. None does so while a guard or its owner protects it.
 // It takes the maintenance mutex.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	view, owner, _, _, csn := snap.Parts()
@@ -45,9 +45,7 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	// Announce the guard first. A vacuum that misses it then makes one of the checks fail, or else
 	// looks for it again before it publishes its result (I8, I14).
 	grant := m.guards.Request(csn)
-	// An older owner that still has its slot has kept the rules of all later prunes, and from now on the grant does.
-	protected := m.Status(owner) == core.Active && m.guards.OldestOwned(0) <= csn
-	if m.passed.Load() > csn || !m.touchDirectory(grant, csn, protected) {
+	if !m.touchDirectory(grant, owner, csn) {
 		grant.Refuse()
 		m.tally.Add(counter.TooOld, 1)
 		return core.Guard{}, core.ErrTooOld
@@ -55,12 +53,15 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	return grant.Guard(snap), nil
 }
 
-// touchDirectory installs a copy of the directory that records the new guard. It fails if a compaction (I14) or a
-// prune (I19) has passed csn. If the snapshot is protected, no prune has.
-func (m *Manager) touchDirectory(grant guards.Grant, csn uint64, protected bool) bool {
+// touchDirectory installs a copy of the directory that records the new guard. It fails if a horizon (I8), a compaction
+// (I14) or a prune (I19) has passed csn.
+func (m *Manager) touchDirectory(grant guards.Grant, owner core.Xid, csn uint64) bool {
 	for {
 		d := m.afterDeferredPrune()
-		if d.Dropped() > csn || !protected && m.log.PrunedSince(csn) {
+		if d.Dropped() > csn {
+			return false
+		}
+		if (m.passed.Load() > csn || m.log.PrunedSince(csn)) && !m.protects(owner, csn) {
 			return false
 		}
 		next := *d.Prunes()
@@ -69,4 +70,10 @@ func (m *Manager) touchDirectory(grant guards.Grant, csn uint64, protected bool)
 			return true
 		}
 	}
+}
+
+// protects reports whether a live guard or an active owner has a snapshot at csn or below. That snapshot has kept the
+// horizon and the rules of all later prunes so far, and from now on the caller's grant does.
+func (m *Manager) protects(owner core.Xid, csn uint64) bool {
+	return m.guards.OldestLive(0) <= csn || m.Status(owner) == core.Active && m.guards.OldestOwned(0) <= csn
 }

@@ -133,6 +133,9 @@ func (s *Slot) Release(token uint64) bool {
 	return won
 }
 
+// Live implements [core.LiveHolder]. Release counts the use first, so the guard stops being live before it stops protecting.
+func (s *Slot) Live(token uint64) bool { return s.uses.Load() == token }
+
 // A Grant is the guard of a RetainSnapshot call. Horizons see it at once, but prunes ignore it
 // until Complete, because the request may still be refused.
 type Grant struct {
