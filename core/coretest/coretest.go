@@ -20,6 +20,7 @@
 // seven. "SessionsOnly" is sequential and may warn likewise. Its "Stress" gives each thread a session, and warns if
 // GOMAXPROCS is 1 or if a check stops at its limit of one second.
 // A [core.Sequencer] of either kind also gets the layer "Sequencer", and a [core.GuardLister] the layer "GuardLister".
+// A [core.Waiter] gets the layer "Waiter".
 //
 // The suite cannot prove that every interleaving is correct. The stress layer sees only those that
 // the machine happens to produce; with the sim build tag it perturbs the scheduler to see more.

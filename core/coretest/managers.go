@@ -109,6 +109,9 @@ func suiteFor(newManager func() core.Manager, recordsLater bool) (capabilities, 
 	if core.GuardListerOf(m) != nil {
 		optional = append(optional, layer{"GuardLister", listing, true})
 	}
+	if _, ok := m.(core.Waiter); ok {
+		optional = append(optional, layer{"Waiter", waiting, true})
+	}
 	if _, only := core.AsSessionsOnly(m); only {
 		if !recordsLater {
 			optional = append(optional, sessionStress)

@@ -131,10 +131,11 @@ func TestOnlyAnOpenerGetsTheRoutedLayers(t *testing.T) {
 	open := func() core.Manager { return wrappingOpener{rwmutex.New(), func(s sound) core.Session { return s }} }
 	_, plain := suiteFor(newLockedSpec, false)
 	_, suite := suiteFor(open, false)
-	if len(plain) != len(layers) || len(suite) != len(layers)+len(routedLayers) {
+	const waiter = 1 // It is the layer that the Wait of rwmutex adds.
+	if len(plain) != len(layers) || len(suite) != len(layers)+waiter+len(routedLayers) {
 		t.Fatalf("%d layers without Open, and %d with it", len(plain), len(suite))
 	}
-	for _, layer := range suite[len(layers):] {
+	for _, layer := range suite[len(layers)+waiter:] {
 		for _, c := range layer.checks {
 			for _, f := range record(layer.name+"/"+c.name, c, open).failures {
 				t.Error(f)

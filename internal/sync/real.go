@@ -17,3 +17,23 @@ type (
 
 // place is where a Tally counts.
 func place() int { return Local(places) }
+
+// NewSignal returns a channel for [Signal] and [Await].
+func NewSignal() chan struct{} { return make(chan struct{}) }
+
+// Signal closes c.
+func Signal(c chan struct{}) { close(c) }
+
+// Await blocks until c or done is closed, and reports whether it has found c closed. done may be nil.
+func Await(c, done <-chan struct{}) bool {
+	if done == nil { // A receive costs less than a select.
+		<-c
+		return true
+	}
+	select {
+	case <-c:
+		return true
+	case <-done:
+		return false
+	}
+}

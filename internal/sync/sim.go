@@ -4,7 +4,11 @@
 // the types of package sched, whose operations the explorer schedules.
 package sync
 
-import "xidlab/internal/sched"
+import (
+	"reflect"
+
+	"xidlab/internal/sched"
+)
 
 type (
 	Mutex       = sched.Mutex
@@ -27,3 +31,21 @@ func Processor(n int) int { return sched.Local(n) }
 // place is where a Tally counts: not to be chosen, or there would be more to
 // explore.
 func place() int { return 0 }
+
+// NewSignal returns a channel for [Signal] and [Await].
+func NewSignal() chan struct{} {
+	c := make(chan struct{})
+	sched.Made(reflect.ValueOf(c), "the channel of a transaction", "")
+	return c
+}
+
+// Signal closes c.
+func Signal(c chan struct{}) { sched.Close(reflect.ValueOf(c)) }
+
+// Await blocks until c or done is closed, and reports whether it has found c closed. done may be nil.
+func Await(c, done <-chan struct{}) bool {
+	chosen, _, _ := sched.Select(
+		reflect.SelectCase{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(c)},
+		reflect.SelectCase{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(done)})
+	return chosen == 0
+}

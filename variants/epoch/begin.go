@@ -88,6 +88,7 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 			}
 		}
 		if s, c, w := m.log.Load(x); m.finishWord(s, c, w, status.Committed) { // a reader has pushed, or x has finished
+			m.waiters.Wake(x) // I26
 			return x
 		}
 	}

@@ -52,6 +52,7 @@ func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
 				w = w.Finishing()
 			}
 			if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
+				m.waiters.Wake(x) // I26
 				return nil
 			}
 		}
@@ -65,8 +66,12 @@ func (m *Manager) finishSlow(op string, x core.Xid, outcome status.State) (err e
 		if w.State() == status.Reserved {
 			s, c, w, err = m.reloadReserved(op, x)
 		}
-		if err != nil || c != nil && m.finishWord(s, c, w, outcome) {
+		if err != nil {
 			return err
+		}
+		if c != nil && m.finishWord(s, c, w, outcome) {
+			m.waiters.Wake(x) // I26
+			return nil
 		}
 		if !m.registered(x) {
 			return core.FinishError(op, x, m.Status(x))

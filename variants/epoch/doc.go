@@ -74,7 +74,8 @@
 //
 // Pin, Unpin, PruneAborted, ObserveCommitted, RetainSnapshot and GuardCSNs take the maintenance mutex. Release
 // waits for it only while new guards keep a PruneAborted retrying. Serializable transactions take
-// the locks of package ssi. Everything else is lock-free, including compaction of the log.
+// the locks of package ssi. Wait sleeps until the call that finishes its transaction wakes it. Everything else is
+// lock-free, including that call and compaction of the log.
 //
 // # Tuning
 //
@@ -113,7 +114,7 @@
 //	guards     I7, I15, I20, I23                        the slots of protected snapshots
 //	prunes     I10                                      which aborts are pruned, and when
 //	commitlog  I4, I6, I9, I13, I14, I16, I18, I24, I25 stores and compacts the status words
-//	epoch      I5, I8, I17, I19                         snapshot.go, horizon.go, commit.go, deferred.go
+//	epoch      I5, I8, I17, I19, I26                    snapshot.go, horizon.go, commit.go, deferred.go, wait.go
 //
 // Read the files in this order:
 //
@@ -125,6 +126,7 @@
 //  6. prunes/rule.go, prune.go and deferred.go make aborts disappear at one instant.
 //  7. status/group.go, commitlog/gap.go, commitlog/step.go, group.go and replay.go commit several xids atomically.
 //  8. guards/lease.go and session.go make a session faster.
+//  9. wait.go wakes the callers that wait for a transaction.
 //
 // docs/epoch.md has figures, and the bytes that each cause of growth costs. This command prints the bytes per
 // transaction:

@@ -58,6 +58,7 @@ func (m *Manager) commitGroup(op string, g *status.Group) (uint64, error) {
 	}
 	entry.Store(nil) // g can leave the table: no link to it is left, and none can appear (I12)
 	if outcome.State() == status.Committed {
+		m.waiters.WakeGroup(core.None, g.Members) // I26: a waiter that has found a link has entered its channel by now
 		return outcome.CSN(), nil
 	}
 	for _, x := range g.Members {

@@ -16,6 +16,7 @@ import (
 	"xidlab/variants/epoch/internal/placement"
 	"xidlab/variants/epoch/internal/status"
 	"xidlab/variants/internal/backoff"
+	"xidlab/variants/internal/waiters"
 )
 
 // A Manager is a lock-free snapshot manager with every optional capability of package core. It is
@@ -43,7 +44,8 @@ type Manager struct {
 	tally       *sync.Tally
 	ssi         *ssi.Tracker
 	fallback    error
-	_           [32]byte
+	waiters     waiters.Table
+	_           [24]byte
 
 	guards guards.Table
 
@@ -59,6 +61,7 @@ type Manager struct {
 
 var _ core.Collapser = (*Manager)(nil) // TestCapabilities checks those that all variants have
 var _ core.Explainer = (*Manager)(nil)
+var _ core.Waiter = (*Manager)(nil)
 
 // New returns an empty manager with the default options.
 func New() *Manager { return With(Options{}) }

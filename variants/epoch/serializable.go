@@ -95,6 +95,7 @@ func (m *Manager) finishRegistered(x core.Xid, outcome status.State) uint64 {
 			panic("epoch: a serializable transaction was finished outside the tracker")
 		}
 		if csn, ok := m.tryFinish(s, c, w, outcome); ok {
+			m.waiters.Wake(x) // I26
 			return csn
 		}
 		m.tally.Add(counter.FinishRetries, 1)

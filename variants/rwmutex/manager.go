@@ -10,6 +10,7 @@ import (
 	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
+	"xidlab/variants/internal/waiters"
 )
 
 // A Manager keeps its whole state behind one lock: the allocator's bound, the
@@ -39,9 +40,10 @@ type Manager struct {
 
 	ssi *ssi.Tracker // guarded by mu, all of it: it has no locks of its own
 
-	_     [128]byte       // keeps writers off the cache line that every lookup reads
-	index [1]ledger.Index // of aborts; all Xids are of one class
-	_     [128]byte
+	_       [128]byte       // keeps writers off the cache line that every lookup reads
+	index   [1]ledger.Index // of aborts; all Xids are of one class
+	waiters waiters.Table
+	_       [128]byte
 }
 
 // A state is what the lock guards. Its methods need the lock: for reading, unless
@@ -74,6 +76,7 @@ var (
 	_ core.KeyReserver        = (*Manager)(nil)
 	_ core.GroupCommitter     = (*Manager)(nil)
 	_ core.Serializer         = (*Manager)(nil)
+	_ core.Waiter             = (*Manager)(nil)
 )
 
 // New returns a manager that has seen no transactions.
@@ -130,29 +133,35 @@ func (m *Manager) allocate(s *state) core.Xid {
 // newest or the oldest active transaction.
 func (m *Manager) Commit(x core.Xid) error {
 	m.mu.Lock()
-	defer m.mu.Unlock()
 	s := m.state.Write()
 	if m.ssi.Registered(x) {
+		m.mu.Unlock()
 		return registered("commit", x)
 	}
 	if !s.active.Remove(x) {
+		defer m.mu.Unlock()
 		return core.FinishError("commit", x, s.status(x))
 	}
 	m.dropBigCopy(s)
 	s.trimOwners()
 	s.now++
 	s.check(x)
+	m.mu.Unlock()
+	m.waiters.Wake(x)
 	return nil
 }
 
 // Rollback implements [core.Manager] in O(log n) amortised.
-func (m *Manager) Rollback(x core.Xid) error {
+func (m *Manager) Rollback(x core.Xid) (err error) {
 	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.ssi.Rollback((*host)(m), x) {
-		return nil
+	if !m.ssi.Rollback((*host)(m), x) {
+		err = m.rollback(x)
 	}
-	return m.rollback(x)
+	m.mu.Unlock()
+	if err == nil {
+		m.waiters.Wake(x)
+	}
+	return err
 }
 
 // rollback needs the lock for writing.
@@ -210,6 +219,7 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 	}
 	s.trimOwners()
 	s.now++
+	m.waiters.WakeGroup(self, xs)
 	return nil
 }
 

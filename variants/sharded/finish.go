@@ -32,6 +32,7 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 	if s.isNext(x) && (x < allocated || x < m.bound()) {
 		s.moveBase(x + m.stride())
 		s.mu.Unlock()
+		m.waiters.Wake(x)
 		return nil
 	}
 	s.advance()
@@ -43,6 +44,7 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 	}
 	m.check(s)
 	s.mu.Unlock()
+	m.waiters.Wake(x)
 	return nil
 }
 
@@ -54,6 +56,9 @@ func (m *Manager) Rollback(x core.Xid) error {
 		if !s.fates.Read().isRegistered(x) {
 			err := m.rollback(s, x)
 			s.mu.Unlock() // a defer in a loop would allocate
+			if err == nil {
+				m.waiters.Wake(x)
+			}
 			return err
 		}
 		s.mu.Unlock()
@@ -126,6 +131,9 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint6
 			m.shards[k].advance()
 			m.check(&m.shards[k])
 			m.shards[k].mu.Unlock()
+		}
+		if err == nil {
+			m.waiters.WakeGroup(self, xs)
 		}
 	}()
 	if self != core.None {

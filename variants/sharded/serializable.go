@@ -74,6 +74,7 @@ func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
 	if len(subs) > 0 {
 		return m.commit("serializable commit", x, subs)
 	}
+	defer m.waiters.Wake(x)
 	s := m.shard(x)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -100,6 +101,7 @@ func (m *Manager) serialize(s *shard, x core.Xid) uint64 {
 // Rollback implements ssi.Host.
 func (h *host) Rollback(x core.Xid) {
 	m := (*Manager)(h)
+	defer m.waiters.Wake(x)
 	s := m.shard(x)
 	s.mu.Lock()
 	defer s.mu.Unlock()

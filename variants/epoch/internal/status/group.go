@@ -49,7 +49,7 @@ func (w Word) Unlinked(outcome Word) Word {
 	if w.State() == RegisteredLink {
 		return New(Registered, outcome.CSN())
 	}
-	return New(InProgress, outcome.CSN())
+	return New(Finishing, outcome.CSN()) // I26: the link may have replaced the mark of a waiter
 }
 
 // Abort makes g fail, unless it is decided already.

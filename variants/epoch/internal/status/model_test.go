@@ -43,7 +43,11 @@ func TestModel(t *testing.T) {
 			m.cell.Store(uint64(link))
 			leave := func() {
 				w := ws.Resolve(&m.cell, link)
-				require(m.committed != 0 || w.State() == m.state && w.CSN() > before.CSN() && w.CSN() >= m.hidden,
+				restored := Finishing // I26
+				if m.state == Registered {
+					restored = Registered
+				}
+				require(m.committed != 0 || w.State() == restored && w.CSN() > before.CSN() && w.CSN() >= m.hidden,
 					"I2, I12: a failed group has not restored its member with a new bound")
 				entry.Store(nil)
 				groups[link], m.nextStep = nil, nil

@@ -25,7 +25,7 @@
 //	    Watched answers "invisible" without a push.
 //
 // The second lookup that pushes a word makes it Watched. A short transaction thus commits with one CAS, and the
-// readers of a long one write its word twice in all.
+// readers of a long one write its word twice in all. A caller of Wait makes the word Watched too.
 package status
 
 import (
@@ -74,8 +74,10 @@ func (w Word) CSN() uint64  { return uint64(w >> stateBits) }
 // the last five states around to 0 to 4, so one comparison suffices.
 func (w Word) Unfinished() bool { return (w+5)&StateMask <= Word(Registered)+5 }
 
-// Running reports whether w is InProgress, Registered or Watched.
-func (w Word) Running() bool { return uint32(1<<InProgress|1<<Registered|1<<Watched)>>w.State()&1 != 0 }
+// Running reports whether w is InProgress, Registered, Watched or Finishing.
+func (w Word) Running() bool {
+	return uint32(1<<InProgress|1<<Registered|1<<Watched|1<<Finishing)>>w.State()&1 != 0
+}
 
 // Open reports whether w is InProgress or Watched.
 func (w Word) Open() bool { return w.State() == InProgress || w.State() == Watched }
