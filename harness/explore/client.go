@@ -23,6 +23,7 @@ type client struct {
 	keyLocks []sched.Mutex // by unique key
 
 	opened map[string]core.Session // by name
+	waits  waitLog                 // It is kept only if the script has a wait.
 
 	// The answers of the execution. That of an operation that gave a snapshot
 	// is completed in the end by what the snapshot includes.
@@ -90,6 +91,10 @@ func (c *client) start() []func() {
 	clear(c.xids)
 	clear(c.keyLocks)
 	clear(c.opened)
+	if c.needs&waits != 0 {
+		c.OpenContexts()
+		c.waits.reset()
+	}
 	c.sequence(c.script.setup, c.setup, c.setupNext)
 	if len(c.setup) > 0 { // otherwise the threads also race with the start of the goroutines
 		sched.Settle()
@@ -189,6 +194,9 @@ func (c *client) sequence(steps []step, answers []follow.Answer, nexts []core.Xi
 // do runs one operation and records its answer.
 func (c *client) do(st *step, a *follow.Answer) {
 	call := st.with(c.xids)
+	if c.needs&waits != 0 {
+		c.waits.running = append(c.waits.running, st)
+	}
 	switch a.Clear(); {
 	case st.via.session != "":
 		c.doInSession(st, a)
@@ -207,6 +215,9 @@ func (c *client) do(st *step, a *follow.Answer) {
 	}
 	if st.Dst >= 0 && operations[st.Op].gives == xid {
 		c.xids[st.Dst] = a.X
+	}
+	if c.needs&waits != 0 {
+		c.waits.returned(st, a)
 	}
 }
 

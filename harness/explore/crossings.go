@@ -1,6 +1,9 @@
 package explore
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // forms has each operation of a manager without serializable transactions once, as it can be called after
 // crossingSetup; Includes twice, since what it needs depends on whom it is asked
@@ -36,6 +39,13 @@ var slowReads = []Program{
 	{Name: "InProgress beside an eviction", Text: "x=Begin s=Snapshot Commit(x) Begin Begin Begin y=Begin; InProgress(s) || Commit(y)"},
 }
 
+// besideWaiter stall a waiter at each of its steps, which must not hold up the call that wakes it.
+var besideWaiter = []Program{
+	{Name: "Commit beside Wait", Text: "x=Begin; Commit(x) || Wait(c, x)"},
+	{Name: "Rollback beside Wait", Text: "x=Begin; Rollback(x) || Wait(c, x)"},
+	{Name: "CommitGroup beside Wait", Text: "x=Begin y=Begin; CommitGroup(x, y) || Wait(c, x)"},
+}
+
 // unguardedPrune takes effect at once. After crossingSetup a prune is only deferred.
 var unguardedPrune = Program{Name: "Retain beside an unguarded PruneAborted", Text: "x=Begin Rollback(x); Retain || PruneAborted"}
 
@@ -59,7 +69,7 @@ func Crossings() (programs []Program) {
 	}
 	cross(crossingSetup, forms, nil)
 	cross(serialSetup, serialForms, plainForms)
-	return append(append(programs, slowReads...), unguardedPrune, retryingPrune)
+	return slices.Concat(programs, slowReads, besideWaiter, []Program{unguardedPrune, retryingPrune})
 }
 
 // fitSetup removes from a crossing's set-up what m cannot do. Otherwise every crossing would

@@ -53,6 +53,8 @@ var operations = [follow.Ops]operation{
 	follow.CommitCSN:            {"x", 0, tellsCSNs},
 	follow.OldestCSN:            {"", 0, tellsCSNs},
 	follow.GuardCSNs:            {"", 0, listsGuards},
+	follow.Wait:                 {"kx", 0, waits},
+	follow.Cancel:               {"k", 0, waits},
 }
 
 // takes returns the sort of argument i.
@@ -95,13 +97,14 @@ const (
 	serializes
 	tellsCSNs
 	listsGuards
+	waits
 
 	knowsCSNs = tellsCSNs | listsGuards // a manager with only sessions can have these
 )
 
 var capabilityNames = []string{
 	"Retainer", "Pinner", "Pruner", "Recoverer", "Checkpointer", "KeyReserver", "GroupCommitter",
-	"Serializer", "Sequencer", "GuardLister",
+	"Serializer", "Sequencer", "GuardLister", "Waiter",
 }
 
 // traits are what the managers of an exploration have in common.
@@ -139,6 +142,8 @@ func capabilitiesOf(m core.Manager) (c capability) {
 	note(ok, serializes)
 	note(core.SequencerOf(m) != nil, tellsCSNs)
 	note(core.GuardListerOf(m) != nil, listsGuards)
+	_, ok = m.(core.Waiter)
+	note(ok, waits)
 	return c
 }
 

@@ -39,6 +39,7 @@ import (
 //	RecordVaultRead(x, v[t/*])  WouldBeDangerous(x, a[1], v[t/k], ...)
 //	CommitSerializable(x, a[1], v[t/k], ..., y, ...)
 //	CommitCSN(x)  OldestCSN  GuardCSNs
+//	Wait(k, x)  Cancel(k)
 //
 // Scan asks the same question as Includes, but calls core.VisibleBatch on a row that
 // x created. PruneAborted without a bound prunes all that it can. Insert and Delete
@@ -47,6 +48,7 @@ import (
 // Delete makes x the deleter of the version that reserves it. The arguments of
 // CommitSerializable after x are its writes and its released savepoints. The results of
 // CommitCSN, OldestCSN and GuardCSNs are compared with the guards that the program does not release.
+// In Wait and Cancel, k is the name of a context. Another thread must end each wait.
 //
 // A prefix such as c. sends an operation through the [core.Session] of that name:
 //

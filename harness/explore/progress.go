@@ -65,7 +65,7 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 	}
 	g := &progress{c: newClient(s, open), ops: map[follow.Op]*OpProgress{}, most: executions, complete: true}
 	for _, st := range s.stepsOfThreads() {
-		if st.Op != follow.Insert && st.Op != follow.Delete { // the client's own, with a lock
+		if st.Op != follow.Insert && st.Op != follow.Delete && st.Op != follow.Cancel { // the client's own, with a lock
 			name := st.Op.String()
 			g.ops[st.Op] = &OpProgress{Program: p.Name, Op: name, Measured: name == p.Measures, Rounds: p.Rounds}
 		}

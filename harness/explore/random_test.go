@@ -4,6 +4,7 @@ package explore
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -107,6 +108,9 @@ func TestRandomPrograms(t *testing.T) {
 		p := Program{Text: anyProgram(rand.New(rand.NewPCG(seed, 7))), Asked: seed%4 == 0}
 		for _, v := range variants.All {
 			r, err := Run(context.Background(), v.Small, p, sched.Config{MaxExecutions: 200})
+			if errors.Is(err, errEndlessWait) {
+				continue // The search has checked the executions before the one that cannot end.
+			}
 			if err != nil {
 				t.Fatalf("seed %d: %v", seed, err)
 			}

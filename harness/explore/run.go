@@ -97,6 +97,8 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 	}
 	switch {
 	case cfg.Suspend != nil: // a schedule alone does not repeat such an execution
+	case found != nil && found.kind == endlessWait:
+		err = fmt.Errorf("program %s: %w", p.Name, errEndlessWait)
 	case found != nil:
 		err = e.confirm(found)
 	case r.Stats.Executions > 0:
@@ -228,6 +230,8 @@ func (e *explorer) judgeExecution(x *sched.Execution) string {
 	}
 	if e.failure == nil && e.c.gaveUp() || e.failure != nil && e.failure.GaveUp {
 		return ""
+	} else if e.failure != nil && e.c.waits.explains(e.failure) {
+		return endlessWait
 	} else if e.failure != nil {
 		return e.failure.Kind.String()
 	}

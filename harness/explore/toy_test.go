@@ -13,6 +13,7 @@ type toy struct {
 	mu, other sched.Mutex
 	mistake   mistake
 	cached    core.Snapshot
+	asleep    []func() // Each wakes a caller of Wait.
 }
 
 type mistake int
@@ -32,13 +33,15 @@ const (
 	alwaysRefuses            // CommitSerializable refuses if another one is registered
 	neverRefuses             // no read is recorded: CommitSerializable lets everybody through
 	registersLate            // BeginSerializable captures, and registers in a later hold
+	neverWakes               // No call wakes the callers of Wait.
+	waitsOnce                // Wait returns nil for whatever has woken it.
 )
 
 func newToy(k mistake) func() core.Manager {
 	return func() core.Manager { return &toy{Manager: spec.New(), mistake: k} }
 }
 
-func (m *toy) hold() func() { m.mu.Lock(); return m.mu.Unlock }
+func (m *toy) hold() func() { m.mu.Lock(); return m.unlock }
 
 func (m *toy) Begin() core.Xid {
 	defer m.hold()()
@@ -66,7 +69,7 @@ func (m *toy) Commit(x core.Xid) error {
 	}
 	err := m.Manager.Commit(x)
 	if m.mistake != leaks || err == nil {
-		m.mu.Unlock()
+		m.unlock()
 	}
 	return err
 }

@@ -2,6 +2,7 @@ package follow
 
 import (
 	"cmp"
+	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -72,19 +73,20 @@ const (
 	NotRegistered
 	WholeScope
 	Serialization
+	Canceled  // the error of a context
 	Undefined // any other error
 )
 
 func (k ErrorKind) namesXid() bool {
-	return k != TooOld && k != Foreign && k != Serialization && k != Undefined
+	return k != TooOld && k != Foreign && k != Serialization && k != Canceled && k != Undefined
 }
 
 var contractErrors = [...]error{
 	NotActive: core.ErrNotActive, Unallocated: core.ErrUnallocated, NotCommitted: core.ErrNotCommitted,
 	Duplicate: core.ErrDuplicate, XidRange: core.ErrXidRange, TooOld: core.ErrTooOld, Foreign: core.ErrForeign,
 	Registered: core.ErrRegistered, NotRegistered: core.ErrNotRegistered, WholeScope: core.ErrWholeScope,
-	Serialization: core.ErrSerialization,
-	Undefined:     errors.New("an error that the contract does not define"),
+	Serialization: core.ErrSerialization, Canceled: context.Canceled,
+	Undefined: errors.New("an error that the contract does not define"),
 }
 
 func refusalOf(err error) (r Refusal) {
@@ -189,7 +191,7 @@ func (a *Answer) Text(op Op) string {
 		return fmt.Sprintf("%s below %s, cutoff %s", Names(a.Set), Name(a.X), Name(a.Y))
 	case ReservesUniqueKey, Release, Insert, Delete, WouldBeDangerous:
 		return fmt.Sprint(a.Yes)
-	case Unpin:
+	case Unpin, Cancel:
 		return "done"
 	}
 	if a.Why != nil {

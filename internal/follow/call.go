@@ -48,6 +48,8 @@ const (
 	CommitCSN
 	OldestCSN
 	GuardCSNs
+	Wait
+	Cancel
 
 	Ops // the number of operations
 )
@@ -63,7 +65,7 @@ var opNames = [Ops]string{
 	Delete: "Delete", BeginSerializable: "BeginSerializable", RecordRead: "RecordRead",
 	RecordCollectionRead: "RecordCollectionRead", RecordVaultRead: "RecordVaultRead",
 	WouldBeDangerous: "WouldBeDangerous", CommitSerializable: "CommitSerializable", CommitCSN: "CommitCSN",
-	OldestCSN: "OldestCSN", GuardCSNs: "GuardCSNs",
+	OldestCSN: "OldestCSN", GuardCSNs: "GuardCSNs", Wait: "Wait", Cancel: "Cancel",
 }
 
 func (o Op) String() string { return opNames[o] }
@@ -80,7 +82,7 @@ type Call struct {
 	Op   Op
 	Xids []core.Xid  // the arguments that are xids
 	Keys core.Writes // the keys that are read or written; a collection is a row of it
-	Of   int         // the snapshot, guard or unique key that the call uses
+	Of   int         // the snapshot, guard, unique key or context that the call uses
 	Dst  int         // the slot for the snapshot or guard that the call returns
 }
 

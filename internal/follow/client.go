@@ -10,8 +10,9 @@ import (
 // A Client makes calls on a manager. Threads may share it if they write different slots.
 type Client struct {
 	Slots
-	Manager core.Manager
-	asked   bool
+	Manager  core.Manager
+	asked    bool
+	contexts []*canceler
 }
 
 // NewClient returns a client with room for so many snapshots and unique keys. It has no manager before Reset.
@@ -82,6 +83,10 @@ func (k *Client) Do(c *Call, a *Answer) {
 		} else {
 			a.X, a.Yes = m.(core.Retainer).OldestRequired()
 		}
+	case Wait:
+		a.Refuse(core.Wait(k.contexts[c.Of], m, c.Xid()))
+	case Cancel:
+		k.contexts[c.Of].cancel()
 	case Pin:
 		a.Refuse(m.(core.Pinner).Pin(c.Xid()))
 	case Unpin:

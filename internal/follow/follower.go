@@ -59,12 +59,13 @@ type Follower struct {
 	replayed  []uint64   // the instants of the snapshots taken at boundReplayed
 	doubtful  []core.Xid // replayed while they seemed reserved; the manager may have discarded them before
 	asides    []aside
+	canceled  []bool // It says for each key whether its context has ended.
 	watch     watch
 }
 
 // New returns a follower of a new manager, with room for so many snapshots and unique keys.
 func New(of Traits, snaps, keys int) *Follower {
-	f := &Follower{Traits: of, Slots: newSlots(snaps, keys), Spec: spec.New()}
+	f := &Follower{Traits: of, Slots: newSlots(snaps, keys), Spec: spec.New(), canceled: make([]bool, keys)}
 	if of.Collapses {
 		f.Spec.LetCollapse()
 	}
@@ -143,6 +144,10 @@ func (f *Follower) apply(c *Call, a *Answer, p Phase, alone bool) bool {
 		return f.finish(x, a, m.Rollback)
 	case CommitGroup:
 		return f.group(a, c.Xids)
+	case Wait:
+		return f.wait(c, a)
+	case Cancel:
+		f.canceled[c.Of] = true
 	case Pin:
 		return f.same(a, m.Pin(x))
 	case Unpin:
@@ -422,7 +427,8 @@ func (f *Follower) State(buf []byte) []byte {
 		}
 	}
 	buf = append(buf, 0)
-	for _, versions := range f.keys {
+	for i, versions := range f.keys {
+		buf = append(buf, bit(f.canceled[i]))
 		buf = binary.AppendUvarint(buf, uint64(len(versions)))
 		for _, v := range versions {
 			buf = binary.AppendUvarint(buf, uint64(v.xmin))
