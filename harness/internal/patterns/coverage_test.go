@@ -1,6 +1,7 @@
 package patterns
 
 import (
+	"context"
 	"errors"
 	"go/ast"
 	"go/parser"
@@ -121,6 +122,11 @@ func (m *noting) MaxOpen() int                  { m.note("Limiter.MaxOpen"); ret
 func (m *noting) Sequences(core.Sequencer) bool { m.note("Sequencer.Sequences"); return true }
 func (m *noting) Lists(core.GuardLister) bool   { m.note("GuardLister.Lists"); return true }
 
+func (m *noting) Wait(ctx context.Context, x core.Xid) error {
+	m.note("Waiter.Wait")
+	return m.inner.Wait(ctx, x)
+}
+
 func (m *noting) CommitCSN(s core.Session, x core.Xid) uint64 {
 	m.note("Sequencer.CommitCSN")
 	return m.inner.CommitCSN(s.(notingSession).inner, x)
@@ -133,6 +139,7 @@ func (s notingSession) Retain() (core.Snapshot, error) {
 }
 
 func (h notingHolder) Release(uint64) bool { h.note("Holder.Release"); return h.inner.Release() }
+func (h notingHolder) Live(uint64) bool    { h.note("LiveHolder.Live"); return h.inner.Err() == nil }
 
 func (v notingView) VisiblePrefix(core.Snapshot, []core.Version, []bool) int {
 	v.note("BatchView.VisiblePrefix")

@@ -154,7 +154,7 @@ func bind[T comparable](capability *T, m core.Manager, needed need) error {
 	return nil
 }
 
-// A run has what the workers share. Of its fields, they write only turn and the failure.
+// A run has what the workers share. Of its fields, they write only turn, row and the failure.
 type run struct {
 	client
 	name    string
@@ -172,6 +172,7 @@ type run struct {
 	_    [128]byte
 	turn atomic.Int64 // counts the calls of workers in lockstep
 	_    [128]byte
+	row  hotRow
 }
 
 // Worker implements [workload.Run].

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/harness/internal/workload"
 	"xidlab/harness/mvcc"
 )
 
@@ -51,15 +52,20 @@ func (c *client) inSession(s core.Session) {
 	c.check(s.Release())
 }
 
-func spawnRequest(w *worker, i int) {
+// spawn runs a request on a goroutine of its own.
+func (w *worker) spawn(request func()) {
 	w.requests.Go(func() {
 		defer func() { // the sampler recovers only the panics of its own goroutines
 			if p := recover(); p != nil {
 				w.check(fmt.Errorf("panic: %v", p))
 			}
 		}()
-		w.guarded()
+		request()
 	})
+}
+
+func spawnRequest(w *worker, i int) {
+	w.spawn(w.guarded)
 	if i%requestBatch == requestBatch-1 {
 		w.requests.Wait()
 		w.OldestRequired()
@@ -182,6 +188,24 @@ func shareSnapshot(w *worker, _ int) {
 	w.check(err)
 	g.Release()
 	shared.Release()
+}
+
+// readAsOf shares a guard from a moving window, beside a vacuum whose prunes that window defers.
+func readAsOf(w *worker, i int) {
+	w.renew(i)
+	vacuum(w, i)
+	shared, err := w.RetainSnapshot(w.guards[max(i-len(w.guards)/2, 0)%len(w.guards)].Snapshot)
+	w.check(err)
+	shared.Release()
+}
+
+// needLiveHolder skips a manager that cannot tell whether a guard has ended.
+func needLiveHolder(r *run) {
+	g := r.Retain(core.None)
+	defer g.Release()
+	if errors.Is(g.Err(), errors.ErrUnsupported) {
+		r.check(fmt.Errorf("core.LiveHolder: %w", workload.ErrUnsupported))
+	}
 }
 
 func pinnedTxn(w *worker, _ int) {

@@ -1,6 +1,8 @@
 package patterns
 
 import (
+	"context"
+
 	"xidlab/core"
 	"xidlab/harness/mvcc"
 )
@@ -46,6 +48,11 @@ var table = []pattern{
 	}},
 	{"goroutine-per-request", 0, guards | room, nil, spawnRequest},
 
+	// Waiting for a transaction.
+	{"wait-hot-row/writers=", 4, room, nil, waitForHotRow},
+	{"wait-finished", 0, 0, nil, func(w *worker, _ int) { w.check(core.Wait(context.Background(), w.Manager, w.txn())) }},
+	{"wait-cancelled/long=", 10, room, longTxns, waitInVain},
+
 	// The oldest active transaction.
 	{"oldest-in-txn", 0, 0, nil, func(w *worker, _ int) { x := w.Begin(); w.OldestActive(); w.check(w.Commit(x)) }},
 	{"oldest-in-turns/clients=", 2, room, clientsInTurns, callClients},
@@ -68,6 +75,12 @@ var table = []pattern{
 	{"commit-csn", 0, guards, openSessions, commitCSN},
 	{"guard-csns/guards=", 10, guards, func(r *run) { r.hold(r.n) }, guardCSNs},
 	{"retain-snapshot", 0, guards, nil, shareSnapshot},
+	{"retain-snapshot-in-window/guards=", 100, vacuums, reserveGuards, readAsOf},
+	{"guard-err", 0, guards, needLiveHolder, func(w *worker, _ int) {
+		g := w.Retain(core.None)
+		w.check(g.Err())
+		g.Release()
+	}},
 	{"pin/pins=", 100, pins, func(r *run) { r.pin(r.n) }, pinnedTxn},
 	{"pin-in-window/pins=", 100, pins, reserveXids, func(w *worker, i int) {
 		x := &w.xids[i%len(w.xids)]
