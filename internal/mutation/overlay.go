@@ -43,8 +43,10 @@ func (o Overlay) Add(dir string, mutants []Mutant, tags ...string) error {
 	return nil
 }
 
-// elsewhere has the folders of the mutated packages that do not lie in variants.
-var elsewhere = map[string]string{"ssi": "core/ssi", "contract": "internal/ledger/contract"}
+// elsewhere has the folders of the mutated packages that do not lie directly in variants.
+var elsewhere = map[string]string{
+	"ssi": "core/ssi", "contract": "internal/ledger/contract", "waiters": "variants/internal/waiters",
+}
 
 // Variants returns the overlay that gives a build with the tag sim the mutants of the variants, and lists them in
 // mutant.All. Root is the folder of xidlab's sources. A mutant named "NAME/..." edits the package variants/NAME.

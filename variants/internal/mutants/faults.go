@@ -40,6 +40,9 @@ func faults() []mutant.Mutant {
 		faultsOf("sharded", func() core.Manager { return sharded.With(2, ssi.Small()) }),
 		faultsOf("ssi", smallEpoch(epoch.Options{Block: 1})), // these need commits that share a CSN
 		faultsOf("rwmutex", func() core.Manager { return rwmutex.With(ssi.Small()) }),
+		faultsOf("wait-epoch", smallEpoch(epoch.Options{Block: 2, Cursors: 2})),
+		faultsOf("wait-rwmutex", func() core.Manager { return rwmutex.With(ssi.Small()) }),
+		faultsOf("wait-sharded", func() core.Manager { return sharded.With(2, ssi.Small()) }),
 		faultsOf("procarray", smallProcarray),
 		faultsOf("contract", smallProcarray), // these need a Begin and a Release without the commit lock
 		faultsOf("readview", func() core.Manager {
