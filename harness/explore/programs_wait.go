@@ -37,6 +37,8 @@ var waitPrograms = []Program{
 		About: "the commit of a long transaction does not wake its waiter"},
 	{Name: "wait-guessed", Text: "Wait(c, 1) || AllocateCommitted",
 		About: "an autocommit does not wake a waiter that has guessed its xid, or a waiter sleeps on an unallocated xid"},
+	{Name: "wait-beginning", Text: "ObserveCommitted(15); Wait(c, 16) || x=Begin Commit(x)",
+		About: "a commit does not wake a waiter that arrived before Begin had recorded the transaction"},
 	{Name: "wait-refused", Text: "Rollback(1) || x=Begin Wait(c, x) || Cancel(c)",
 		About: "a rollback that was refused wakes the waiter of an xid that has begun since"},
 	{Name: "wait-cancel", Text: "x=Begin; Wait(c, x) || Cancel(c); Commit(x)",

@@ -18,7 +18,7 @@ import (
 //
 //  1. Xid 7 commits. Its Wake finds no channel.
 //  2. The waiter enters a channel, and finds that 7 has finished.
-//  3. It calls Wake itself, because a second waiter may have joined that channel.
+//  3. It calls Wake itself, because the channel would otherwise stay for ever.
 //
 // A channel is closed only after its transaction has finished, so a waiter that is woken needs no further check. A waiter
 // whose context ends leaves the channel to the other waiters. It goes when the transaction finishes.
