@@ -5,7 +5,7 @@ import (
 	wrong "xidlab/internal/horizon"
 )
 
-// replay observes commits one by one, as a replica does, at every offset in a block of xids.
+// replay observes commits one by one, as a recovery does, at every offset in a block of xids.
 // Local transactions in between make the manager reserve xids from an unaligned bound.
 func replay(t *trial) {
 	for gap := range core.Xid(70) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"xidlab/core"
@@ -93,6 +94,38 @@ var waiting = []check{
 			w.returns(nil)
 		}
 	}},
+	{"threads that wait for one row all get it, one at a time", 0, hotRow},
+}
+
+// hotRow lets commits race with the start of a wait.
+func hotRow(t *trial) {
+	const threads = 4
+	t.needOpen(threads * perThread)
+	var writer atomic.Uint64 // It is the xid of the row's last writer.
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	go func() { // A lost wake-up can stop all threads.
+		defer cancel()
+		for last := writer.Load(); !arrives(ctx.Done()) && writer.Load() != last; {
+			last = writer.Load()
+		}
+	}()
+	t.unrecorded(t.m, threads, 0, func(r *runner, _ int) {
+		for i := range t.times(1000) {
+			x := r.m.Begin()
+			for taken := false; !taken; {
+				holder := core.Xid(writer.Load())
+				err := core.Wait(ctx, r.m, holder)
+				r.claim(ctx.Err() == nil, "no thread got the row for ten seconds, while this one was in Wait(%s)", name(holder))
+				r.claim(err == nil && !core.IsActive(r.m, holder), "Wait(%s) returned %v, or too early", name(holder), err)
+				taken = writer.CompareAndSwap(uint64(holder), uint64(x))
+			}
+			if i%2 == 0 {
+				runtime.Gosched()
+			}
+			r.claim(r.m.Commit(x) == nil, "Commit of the thread's own xid %s failed", name(x))
+		}
+	})
 }
 
 // wakes claims that two waiters for x sleep until finish has run.
@@ -140,17 +173,23 @@ func (t *trial) wait(ctx context.Context, x core.Xid) *wait {
 	return w
 }
 
-// await fails the check if the event does not come. Only a manager that is wrong ever uses up the time.
-func (w *wait) await(event <-chan struct{}, otherwise string) {
-	w.t.Helper()
+// arrives reports whether the event comes within ten seconds. Only a manager that is wrong ever uses them up.
+func arrives(event <-chan struct{}) bool {
 	for range 100 { // Many short timers outlast a suspension of the whole process.
 		select {
 		case <-event:
-			return
+			return true
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
-	w.t.fail("Wait(%s) %s within ten seconds", name(w.xid), otherwise)
+	return false
+}
+
+func (w *wait) await(event <-chan struct{}, otherwise string) {
+	w.t.Helper()
+	if !arrives(event) {
+		w.t.fail("Wait(%s) %s within ten seconds", name(w.xid), otherwise)
+	}
 }
 
 func (w *wait) result() error {
