@@ -48,7 +48,7 @@ type Manager interface {
 
 	// Rollback aborts x. No snapshot includes x from then on, unless
 	// [Pruner.PruneAborted] later forgets the abort. It returns the same errors as
-	// Commit.
+	// Commit. If x belongs to another goroutine, that one must not write afterwards; see [Vacuum].
 	Rollback(x Xid) error
 
 	// Status returns the current state of x. The xid [None] is Committed, and an xid
@@ -87,6 +87,9 @@ type CommittedAllocator interface {
 	// active. It may be smaller than xids already handed out. Durability is up to
 	// the caller, which must log and sync before it acknowledges. It panics like
 	// Begin.
+	//
+	// The Xid is visible before its row exists. So hold the latch that readers take to find the row, from before this
+	// call until the version is logged and stored. Otherwise a snapshot misses the row at first, and finds it later.
 	AllocateCommitted() Xid
 }
 
@@ -197,7 +200,11 @@ type Pruner interface {
 	PruneAborted(below Xid) int
 }
 
-// A Recoverer rebuilds the state of a manager from a log.
+// A Recoverer rebuilds the state of a manager from a log, before any transaction or reader starts. After loading a
+// checkpoint, it must also restore the allocator's bound; see [Checkpointer].
+//
+// It cannot serve a standby that has readers. A log is in the order of commits, so a record may carry an xid that an
+// earlier record has already made visible. Apply each record there with a local Begin and Commit instead.
 type Recoverer interface {
 	// ObserveCommitted replays the commit of x. If x is at or above PeekNext, x and
 	// the unallocated xids below it become committed (visible to later snapshots
@@ -214,6 +221,10 @@ type Recoverer interface {
 // A Checkpointer reports the transaction state at one instant, for a
 // crash-recovery checkpoint. Neither method affects running transactions or
 // readers.
+//
+// Store next with the checkpoint. After loading it, restore that bound with ObserveCommitted(next-1) of [Recoverer].
+// Then replay the records whose Xid is excluded or at least next. The log alone does not restore the bound, because
+// readers use xids too. New commits would get xids below next, and the following recovery would skip them.
 type Checkpointer interface {
 	// CheckpointExcluded returns the allocator's bound, and every Xid below
 	// it whose writes a checkpoint of that instant must leave out. These are the active,

@@ -13,7 +13,8 @@ import (
 // a [Guard] is valid until the guard is released, and one from [Manager.Snapshot]
 // until its owner finishes. Any other snapshot is valid until a prune or a
 // compaction (see [Collapser]) passes it. After that, each lookup returns either
-// the correct answer or [ErrTooOld].
+// the correct answer or [ErrTooOld]. That answer is only about an xid: the vacuum may
+// have removed the row versions that an unprotected snapshot would see. See [Guard.Err].
 //
 // A Snapshot is a small value that is safe to copy and to use concurrently. The
 // zero Snapshot belongs to no manager. It includes [None], and returns

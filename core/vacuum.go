@@ -21,8 +21,12 @@ const (
 //
 // A pruned xid counts as committed, so no version may name it. A leftover creator would make a rolled-back insert
 // visible, and a leftover deleter would turn a rolled-back delete into a real one. Every transaction below the horizon
-// has finished before step 2, so that step finds all their aborts. A newer horizon could pass a transaction that
-// aborted after the visit of its rows.
+// has finished before step 2, so that step finds the versions that they wrote while they were active. A newer horizon
+// could pass a transaction that aborted after the visit of its rows.
+//
+// A transaction must not write after it has finished, or step 2 may miss that version. This can happen if another
+// goroutine calls Rollback, as a timeout does. So check with [IsActive] under the row's latch before each write, or
+// make Rollback wait for the transaction's running call.
 //
 // A prune affects every store that uses m. If stores share a manager, run step 2 on all of them before step 3.
 // Alternatively, let each store run steps 1 and 2 by itself, and prune with the lowest of the horizons of their last

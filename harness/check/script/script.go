@@ -137,7 +137,7 @@ func All() []*Script {
 			{"begin": 4, "commit": 3, "rollback": 1, "observe": 1, "status": 3},
 			{"observe": 4, "snapshot": 3, "peek": 1, "status": 1, "allocate": 1},
 		}},
-		{"stress/replay", "a replica replays commits alongside readers, and no transaction begins", []role{
+		{"stress/replay", "commits are replayed beside readers of xids, and no transaction begins", []role{
 			{"replay": 4, "snapshot": 1, "required": 1},
 			{"snapshot": 4, "reread": 1, "status": 2, "retain": 1, "release": 2},
 		}},
