@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
-	"os"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
@@ -16,87 +14,6 @@ import (
 
 	"xidlab/core"
 )
-
-// A fixture is a store whose helpers end the test at the first unexpected result.
-type fixture struct {
-	*Store
-	t    *testing.T
-	path string
-}
-
-func newFixture(t *testing.T) *fixture {
-	f := &fixture{t: t, path: filepath.Join(t.TempDir(), "log")}
-	f.open()
-	t.Cleanup(func() { f.Close() })
-	return f
-}
-
-func (f *fixture) open() {
-	f.t.Helper()
-	s, err := Open(f.path)
-	f.must(err)
-	f.Store = s
-}
-
-// restart abandons the open transactions, as a crash does.
-func (f *fixture) restart() {
-	f.t.Helper()
-	f.must(f.Close())
-	f.open()
-}
-
-func (f *fixture) must(errs ...error) {
-	f.t.Helper()
-	if err := errors.Join(errs...); err != nil {
-		f.t.Fatal(err)
-	}
-}
-
-func (f *fixture) put(key, value string) {
-	f.t.Helper()
-	txn := f.Begin()
-	f.must(txn.Put(key, value), txn.Commit())
-}
-
-func (f *fixture) readLog() string {
-	f.t.Helper()
-	data, err := os.ReadFile(f.path)
-	f.must(err)
-	return string(data)
-}
-
-type state = map[string]string
-
-// sees checks that txn finds each of the keys exactly as it is in want.
-func (f *fixture) sees(txn *Txn, want state, keys ...string) {
-	f.t.Helper()
-	for _, key := range keys {
-		value, exists := want[key]
-		if got, ok, err := txn.Get(key); got != value || ok != exists || err != nil {
-			f.t.Fatalf("Get(%q) = %q, %t, %v; want %q, %t", key, got, ok, err, value, exists)
-		}
-	}
-}
-
-// holds checks that a new transaction sees want, and no other key.
-func (f *fixture) holds(want state) {
-	f.t.Helper()
-	txn := f.Begin()
-	f.sees(txn, want, slices.AppendSeq(slices.Collect(maps.Keys(want)), maps.Keys(f.rows))...)
-	f.must(txn.Commit())
-}
-
-// vacuumsTo checks that the vacuum of an idle store leaves one version for each key of want, and nothing else.
-func (f *fixture) vacuumsTo(want state) {
-	f.t.Helper()
-	f.Vacuum()
-	for key, row := range f.rows {
-		if _, ok := want[key]; !ok || len(row) != 1 || row[0].Xmax != core.None {
-			f.t.Fatalf("the vacuum left the key %q with the versions %v", key, row)
-		}
-	}
-	f.holds(want)
-}
 
 func TestVacuumAfterRollback(t *testing.T) {
 	f := newFixture(t)
@@ -129,15 +46,16 @@ func TestOpenTransactionKeepsItsRow(t *testing.T) {
 func TestVacuumPrunesWithItsFirstHorizon(t *testing.T) {
 	f := newFixture(t)
 	txn := f.Begin()
-	f.latch.RLock()
+	latch := &f.shard("key").latch
+	latch.RLock()
 	var vacuum sync.WaitGroup
 	vacuum.Go(f.Vacuum)
-	for f.latch.TryRLock() { // This fails once the vacuum waits for the latch.
-		f.latch.RUnlock()
+	for latch.TryRLock() { // This fails once the vacuum waits for the latch.
+		latch.RUnlock()
 		runtime.Gosched()
 	}
 	err := txn.Rollback()
-	f.latch.RUnlock()
+	latch.RUnlock()
 	vacuum.Wait()
 	f.must(err)
 	if !core.IsAborted(f.m, txn.xid) {
@@ -251,92 +169,13 @@ func TestAnyBytes(t *testing.T) {
 	}
 	f.restart()
 	f.holds(want)
+	f.must(f.Checkpoint())
+	f.restart()
+	f.holds(want)
 }
 
-func TestTornLastRecord(t *testing.T) {
-	f := newFixture(t)
-	f.put("a", "whole")
-	whole := f.readLog()
-	txn := f.Begin()
-	f.must(txn.Delete("a"), txn.Put("b", "torn"), txn.Commit())
-	last := strings.TrimPrefix(f.readLog(), whole)
-	zeros := strings.Repeat("\x00", 20) // A crash can leave a block of the file unwritten.
-	for _, torn := range []string{
-		last[:1], last[:len(last)/2], last[:len(last)-2], last[:len(last)-1], zeros, zeros + last[len(zeros):],
-	} {
-		f.must(f.Close(), os.WriteFile(f.path, []byte(whole+torn), 0o600))
-		f.open()
-		f.holds(state{"a": "whole"})
-		f.put("c", "later")
-		f.restart()
-		f.holds(state{"a": "whole", "c": "later"})
-	}
-}
-
-func TestOpenRefusesDamagedLog(t *testing.T) {
-	f := newFixture(t)
-	f.put("key", "value")
-	good := f.readLog()
-	for _, bad := range []string{good[:5] + "\n", fmt.Sprintf(`{"Xid":%d}`+"\n", core.MaxXid+1)} {
-		f.must(os.WriteFile(f.path, []byte(good+bad+good), 0o600))
-		_, err := Open(f.path)
-		if want := fmt.Sprint("damaged at byte ", len(good)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("Open returned %v for the record %q, want %q", err, bad, want)
-		}
-		if f.readLog() != good+bad+good {
-			t.Errorf("Open changed the log with the record %q", bad)
-		}
-	}
-	// No crash leaves these at the end of a log.
-	for _, bad := range []string{good[:len(good)-1] + " " + good, strings.Replace(good, "Writes", "Writez", 1), "note\n", "note"} {
-		f.must(os.WriteFile(f.path, []byte(bad), 0o600))
-		if _, err := Open(f.path); err == nil || f.readLog() != bad {
-			t.Errorf("Open returned %v for the log %q, and left %q", err, bad, f.readLog())
-		}
-	}
-	if _, err := Open(filepath.Join(t.TempDir(), "missing", "log")); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("Open in a missing directory returned %v", err)
-	}
-}
-
-func TestFailedLog(t *testing.T) {
-	for _, call := range []string{"write", "sync"} {
-		t.Run(call, func(t *testing.T) {
-			f := newFixture(t)
-			f.put("key", "old")
-			broken, err := os.Open(f.path) // A read-only file refuses a write.
-			f.must(err)
-			defer broken.Close()
-			if call == "sync" {
-				if runtime.GOOS == "windows" {
-					t.Skip("the sync of a pipe blocks on Windows")
-				}
-				r, w, err := os.Pipe() // A pipe accepts a write, and refuses a sync.
-				f.must(err)
-				defer r.Close()
-				defer w.Close()
-				broken = w
-			}
-			for _, log := range []*os.File{broken, f.log} { // The store must refuse writers even if the file recovers.
-				f.log = log
-				txn := f.Begin()
-				f.must(txn.Put("key", "new"))
-				if err, ok := errors.AsType[*os.PathError](txn.Commit()); !ok || err.Op != call {
-					t.Errorf("Commit returned %v, want a failed %s", err, call)
-				}
-				if !core.IsAborted(f.m, txn.xid) {
-					t.Error("the failed Commit did not roll back")
-				}
-				f.vacuumsTo(state{"key": "old"})
-			}
-			f.restart()
-			f.holds(state{"key": "old"})
-			f.put("key", "new")
-		})
-	}
-}
-
-// TestAgainstMap interleaves transactions, vacuums and restarts. In the model, each transaction has a copy of the map.
+// TestAgainstMap interleaves transactions, vacuums, checkpoints and restarts. In the model, each transaction has a copy
+// of the map.
 func TestAgainstMap(t *testing.T) {
 	type model struct {
 		*Txn
@@ -393,8 +232,10 @@ func TestAgainstMap(t *testing.T) {
 				case n < 85:
 					f.must(txn.Rollback())
 					open = slices.Delete(open, i, i+1)
-				case n < 99:
+				case n < 97:
 					f.Vacuum()
+				case n < 99:
+					f.must(f.Checkpoint())
 				default:
 					f.restart()
 					open = nil
