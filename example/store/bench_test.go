@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -22,19 +23,21 @@ func openForBenchmark(b *testing.B, path string, sync func(*os.File) error) *Sto
 // BenchmarkGroupCommit gives 200 writers a sync of 1 ms, with checkpoints and a vacuum. It alternates between group
 // commit and a mutex around Commit, which gives each commit its own sync.
 func BenchmarkGroupCommit(b *testing.B) {
-	const writers = 200
+	const writers, each = 200, 128
+	var syncs atomic.Int64
 	s := openForBenchmark(b, filepath.Join(b.TempDir(), "log"), func(*os.File) error {
+		syncs.Add(1)
 		time.Sleep(time.Millisecond)
 		return nil
 	})
 	defer s.Close()
 	// round returns the seconds for each commit.
-	round := func(each int, commit func(*Txn) error) float64 {
+	round := func(commits int, commit func(*Txn) error) float64 {
 		began := time.Now()
 		var all sync.WaitGroup
 		for writer := range writers {
 			all.Go(func() {
-				for i := range each {
+				for i := range commits {
 					txn := s.BeginContext(b.Context())
 					if err := errors.Join(txn.Put(strconv.Itoa(writer), strconv.Itoa(i)), commit(txn)); err != nil {
 						b.Error(err)
@@ -47,7 +50,7 @@ func BenchmarkGroupCommit(b *testing.B) {
 		if err := s.awaitCheckpoint(); err != nil {
 			b.Fatal(err)
 		}
-		return time.Since(began).Seconds() / float64(writers*each)
+		return time.Since(began).Seconds() / float64(writers*commits)
 	}
 	var mu sync.Mutex
 	commitAlone := func(txn *Txn) error {
@@ -56,13 +59,17 @@ func BenchmarkGroupCommit(b *testing.B) {
 		return txn.Commit()
 	}
 	var grouped, alone float64
+	var groupedSyncs int64
 	for b.Loop() {
-		grouped += round(128, (*Txn).Commit)
+		syncs.Store(0)
+		grouped += round(each, (*Txn).Commit)
+		groupedSyncs += syncs.Load()
 		alone += round(1, commitAlone)
 	}
 	b.ReportMetric(0, "ns/op")
 	b.ReportMetric(float64(b.N)/grouped, "commits/s")
 	b.ReportMetric(float64(b.N)/alone, "ungrouped-commits/s")
+	b.ReportMetric(float64(b.N*writers*each)/float64(groupedSyncs), "commits/sync")
 	b.ReportMetric(alone/grouped, "ratio")
 }
 
@@ -71,6 +78,7 @@ func BenchmarkGroupCommit(b *testing.B) {
 // during the last 5,000 commits. The worst ratio compares the largest late log with the smallest early one.
 func BenchmarkRestart(b *testing.B) {
 	const rows, early, late, window, logs = 1000, 10_000, 100_000, 5000, 50
+	const value = "a value of 20 bytes."
 	path := filepath.Join(b.TempDir(), "log")
 	s := openForBenchmark(b, path, skipSync)
 	defer s.Close()
@@ -84,7 +92,7 @@ func BenchmarkRestart(b *testing.B) {
 		r, dir := new(series), b.TempDir()
 		for ; commits < end; commits++ {
 			txn := s.Begin()
-			if err := errors.Join(txn.Put(strconv.Itoa(commits%rows), "a value of 20 bytes."), txn.Commit()); err != nil {
+			if err := errors.Join(txn.Put(strconv.Itoa(commits%rows), value), txn.Commit()); err != nil {
 				b.Fatal(err)
 			}
 			if commits < end-window || commits%(window/logs) != 0 {

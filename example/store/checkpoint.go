@@ -6,7 +6,8 @@ import (
 )
 
 // A checkpoint is due when the new records take half as much space as the last checkpoint's rows, and at least
-// fewestBytes. It delays the writers by two syncs, so it also waits for fewestWrites, unless the records exceed manyBytes.
+// fewestBytes. It delays the writers by two syncs, so it also waits for fewestWrites, unless the records exceed
+// manyBytes.
 const (
 	fewestBytes  = 32 << 10
 	fewestWrites = 64

@@ -19,7 +19,8 @@ import (
 // version1 returns a record as version 1 wrote it.
 func version1(x core.Xid, key, value string) string {
 	encode := func(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) }
-	return fmt.Sprintf(`{"Xid":%d,"Writes":[{"Key":%q,"Value":%q,"Deleted":false}]}`+"\n", x, encode(key), encode(value))
+	const format = `{"Xid":%d,"Writes":[{"Key":%q,"Value":%q,"Deleted":false}]}` + "\n"
+	return fmt.Sprintf(format, x, encode(key), encode(value))
 }
 
 // A sample is a valid log in which each commit has added one row.
@@ -100,6 +101,7 @@ func (s sample) keeps(t *testing.T, data []byte, offset int) {
 	}
 }
 
+//ci:skip sim,race -- Its sweep runs on one goroutine.
 func TestZeroByteAnywhere(t *testing.T) {
 	eachSample(t, func(t *testing.T, s sample) {
 		for i := range s.data {
@@ -114,6 +116,7 @@ func TestZeroByteAnywhere(t *testing.T) {
 	})
 }
 
+//ci:skip sim,race -- Its sweep runs on one goroutine.
 func TestZeroedBlockAnywhere(t *testing.T) {
 	eachSample(t, func(t *testing.T, s sample) {
 		for _, size := range []int{512, 4096} {
@@ -132,6 +135,7 @@ func TestZeroedBlockAnywhere(t *testing.T) {
 	})
 }
 
+//ci:skip sim,race -- Its sweep runs on one goroutine.
 func TestFlippedBitAnywhere(t *testing.T) {
 	eachSample(t, func(t *testing.T, s sample) {
 		for i, b := range s.data {
@@ -155,6 +159,7 @@ func TestFlippedBitAnywhere(t *testing.T) {
 	})
 }
 
+//ci:skip sim,race -- Its sweep runs on one goroutine.
 func TestCutAnywhere(t *testing.T) {
 	eachSample(t, func(t *testing.T, s sample) {
 		provable := s.lastWrite // The file shows that it was at least this long.
@@ -263,7 +268,8 @@ func TestOpenLeavesRefusedFileAlone(t *testing.T) {
 	for _, s := range samples(t) {
 		refuse(string(s.zeroed(sectorSize, len(s.data))))
 	}
-	for path, want := range map[string]error{filepath.Join(t.TempDir(), "a", "log"): os.ErrNotExist, t.TempDir(): errNoLog} {
+	missing := filepath.Join(t.TempDir(), "missing", "log")
+	for path, want := range map[string]error{missing: os.ErrNotExist, t.TempDir(): errNoLog} {
 		if _, err := Open(path); !errors.Is(err, want) {
 			t.Errorf("Open(%q) returned %v, want %v", path, err, want)
 		}

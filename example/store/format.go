@@ -14,11 +14,15 @@ import (
 // A log is a text file without zero bytes:
 //
 //	xidlab store 2
-//	checksum {"Bound":65,"Position":7,"Records":305,"Last":305,"End":367}     the header, padded with spaces
-//	checksum {"Xid":3,"Key":"YQ==","Value":"MQ=="}                            one line for each row of the checkpoint
-//	checksum {"Xid":9,"Writes":[{"Key":"YQ==","Value":"Mg=="}]}               one line for each later commit
+//	b33c4f45 {"Bound":64,"Position":2,"Records":350,"Last":350,"End":451}
+//	18504224 {"Xid":2,"Key":"Yg==","Value":"MQ=="}
+//	e46ce056 {"Xid":1,"Key":"YQ==","Value":"MQ=="}
+//	fc583722 {"Xid":3,"Writes":[{"Key":"YQ==","Value":"Mg=="},{"Key":"Yg==","Value":"","Deleted":true}]}
 //
-// A checksum is the CRC-32C of the JSON, in eight hexadecimal digits. It starts from the number of the row or the
+// The second line is the header, which is padded with spaces. One line follows for each row of the checkpoint, and then
+// one for each later commit.
+//
+// Each of these lines starts with the CRC-32C of its JSON. The CRC's initial value is the number of the row or the
 // position of the commit, so a line is valid only in its place.
 //
 // A log of version 1 has only the JSON of the commits.

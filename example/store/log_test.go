@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -74,7 +75,8 @@ func TestFailedLog(t *testing.T) {
 					t.Error("the failed Commit did not roll back")
 				}
 				f.vacuumsTo(state{"key": "old"})
-				f.log.file, f.log.sync = file, (*os.File).Sync // The store must refuse writers even if the file recovers.
+				// The store must refuse writers even if the file recovers.
+				f.log.file, f.log.sync = file, (*os.File).Sync
 			}
 			f.restart()
 			f.holds(state{"key": "old"})
@@ -137,5 +139,23 @@ func TestRelativeLinkAndPermissions(t *testing.T) {
 	f.must(err, linkErr)
 	if info.Mode() != 0o664 || target != f.path || !slices.Equal(f.files(), []string{"log"}) {
 		t.Errorf("the log has the mode %v, the link leads to %s, and the files are %v", info.Mode(), target, f.files())
+	}
+}
+
+// A later release must still open this log.
+func TestVersion2(t *testing.T) {
+	header := `b33c4f45 {"Bound":64,"Position":2,"Records":350,"Last":350,"End":451}`
+	content := fmt.Sprintf(`xidlab store 2
+%-240s
+18504224 {"Xid":2,"Key":"Yg==","Value":"MQ=="}
+e46ce056 {"Xid":1,"Key":"YQ==","Value":"MQ=="}
+fc583722 {"Xid":3,"Writes":[{"Key":"YQ==","Value":"Mg=="},{"Key":"Yg==","Value":"","Deleted":true}]}
+`, header)
+	f := withLog(t, content)
+	f.holds(state{"a": "2"})
+	position := f.Position()
+	f.must(f.Close())
+	if position != 3 || f.readLog() != content {
+		t.Errorf("the position is %d, and the log has become %q", position, f.readLog())
 	}
 }

@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"errors"
 	"testing"
 
 	"xidlab/example/store"
@@ -15,7 +16,21 @@ func TestStoreLog(t *testing.T) {
 	if testfile.Read(t, "store.log") != stored {
 		t.Error("Open has changed the log")
 	}
+	checkStore(t, s)
+
+	txn := s.Begin() // The first commit converts the log.
+	if err := errors.Join(txn.Put("kept", "1"), txn.Commit(), s.Close()); err != nil {
+		t.Fatal(err)
+	}
+	converted := load(t, "store.log", store.Open)
+	defer converted.Close()
+	checkStore(t, converted)
+}
+
+func checkStore(t *testing.T, s *store.Store) {
+	t.Helper()
 	txn := s.Begin()
+	defer txn.Rollback()
 	for key, want := range map[string]string{
 		"kept": "1", "updated": "new", "again": "new", "": "empty key", "empty value": "", "\x00\xff\n": "\"\xfe\n",
 	} {
