@@ -34,6 +34,20 @@ func TestReadmeQuotesTheTutorial(t *testing.T) {
 	}
 }
 
+// TestEmbeddingPage checks that the page shows exactly the code that the tests of package core run.
+func TestEmbeddingPage(t *testing.T) {
+	atRoot(t)
+	page := testfile.Read(t, "docs/embedding.md")
+	var blocks []string
+	for i := range strings.Count(page, "```go\n") {
+		blocks = append(blocks, block(t, page, "go", i))
+	}
+	_, tested, _ := strings.Cut(testfile.Read(t, "core/embedding_test.go"), "keeps the two equal.\n\n")
+	if strings.Join(blocks, "\n") != tested {
+		t.Error("the Go code of docs/embedding.md differs from core/embedding_test.go; copy the change to the other file")
+	}
+}
+
 // TestTraceCommands runs the commands for traces in docs/workloads.md.
 func TestTraceCommands(t *testing.T) {
 	testsize.Compiles(t)
