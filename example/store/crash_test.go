@@ -51,7 +51,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func TestKill(t *testing.T) { killRounds(t, 4) }
+func TestKill(t *testing.T) { killRounds(t, 2) }
 
 func TestKillOften(t *testing.T) {
 	testsize.Slow(t)

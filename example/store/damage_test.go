@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"os"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/test/testsize"
 )
 
 // version1 returns a record as version 1 wrote it.
@@ -75,6 +77,32 @@ func eachSample(t *testing.T, test func(*testing.T, sample)) {
 	}
 }
 
+// stride is the distance of the offsets that a sweep tries between the borders of lines and sectors.
+var stride = 41
+
+// offsets yields the offsets below end that a sweep damages.
+func (s sample) offsets(end int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for i := range end {
+			nearNewline := bytes.IndexByte(s.data[max(i-2, 0):min(i+2, len(s.data))], '\n') >= 0
+			nearSector := (i+1)%sectorSize <= 2
+			if (i%stride == 0 || nearNewline || nearSector) && !yield(i) {
+				return
+			}
+		}
+	}
+}
+
+func TestDamageAtEveryOffset(t *testing.T) {
+	testsize.Slow(t)
+	defer func(usual int) { stride = usual }(stride)
+	stride = 1
+	t.Run("zero byte", TestZeroByteAnywhere)
+	t.Run("zeroed block", TestZeroedBlockAnywhere)
+	t.Run("flipped bit", TestFlippedBitAnywhere)
+	t.Run("cut", TestCutAnywhere)
+}
+
 func (s sample) zeroed(from, to int) []byte {
 	data := slices.Clone(s.data)
 	clear(data[from:min(to, len(data))])
@@ -104,7 +132,7 @@ func (s sample) keeps(t *testing.T, data []byte, offset int) {
 //ci:skip sim,race -- Its sweep runs on one goroutine.
 func TestZeroByteAnywhere(t *testing.T) {
 	eachSample(t, func(t *testing.T, s sample) {
-		for i := range s.data {
+		for i := range s.offsets(len(s.data)) {
 			// A crash leaves one zero only if the last write has just that byte in a sector.
 			alone := i == s.lastWrite && (i+1)%sectorSize == 0 || i == len(s.data)-1 && i%sectorSize == 0
 			if alone && i >= s.lastWrite {
@@ -120,7 +148,7 @@ func TestZeroByteAnywhere(t *testing.T) {
 func TestZeroedBlockAnywhere(t *testing.T) {
 	eachSample(t, func(t *testing.T, s sample) {
 		for _, size := range []int{512, 4096} {
-			for i := range len(s.data) - 1 {
+			for i := range s.offsets(len(s.data) - 1) {
 				data := s.zeroed(i, i+size)
 				switch possible := i%sectorSize == 0 || i == s.lastWrite || i+size >= len(data); {
 				case i < s.lastWrite || !possible:
@@ -138,14 +166,14 @@ func TestZeroedBlockAnywhere(t *testing.T) {
 //ci:skip sim,race -- Its sweep runs on one goroutine.
 func TestFlippedBitAnywhere(t *testing.T) {
 	eachSample(t, func(t *testing.T, s sample) {
-		for i, b := range s.data {
+		for i := range s.offsets(len(s.data)) {
 			bits := []int{i % 8}
 			if i < headerSize || i >= len(s.data)-100 {
 				bits = []int{0, 1, 2, 3, 4, 5, 6, 7}
 			}
 			for _, bit := range bits {
 				data := slices.Clone(s.data)
-				data[i] = b ^ 1<<bit
+				data[i] ^= 1 << bit
 				if !s.old {
 					refuses(t, data, "a flipped bit", i)
 					continue
@@ -166,8 +194,8 @@ func TestCutAnywhere(t *testing.T) {
 		if loaded, _ := load(s.data); loaded.header.End < int64(len(s.data)) {
 			provable = int(loaded.header.Last) // The header, if any, knows nothing of the last write.
 		}
-		for i := 1; i <= len(s.data); i++ {
-			if i < provable {
+		for last := range s.offsets(len(s.data)) {
+			if i := last + 1; i < provable {
 				refuses(t, s.data[:i], "a cut", i)
 			} else {
 				s.keeps(t, s.data[:i], i)

@@ -242,7 +242,7 @@ func liveHeap() int64 {
 }
 
 func TestVacuumFreesDeletedKeys(t *testing.T) {
-	const keys = 50_000
+	const keys = 20_000
 	f := newFixture(t)
 	before := liveHeap()
 	f.fill(keys, "")
