@@ -120,20 +120,22 @@ type Retainer interface {
 	// snapshot. Its protection lasts until Release, whenever self finishes.
 	Retain(self Xid) Guard
 
-	// RetainSnapshot registers an existing snapshot as a guard. Before the call, s may
-	// have been protected by another guard, a pin or an active transaction.
+	// RetainSnapshot registers an existing snapshot as a guard. The call always succeeds if s is
+	// protected (see OldestRequired), whatever [Snapshot.WithOwner] has made of its owner. The new
+	// guard keeps the answers of s after that protection has ended. So readers can share a snapshot.
 	//
 	// A vacuum horizon is said to pass s if the horizon is above the Xid of a transaction
-	// that committed after s was taken. The call fails with ErrTooOld if a horizon
-	// returned by OldestRequired or CheckpointProjection has passed s, or if PruneAborted
-	// has forgotten an xid since s was taken, even while another guard holds s. A manager
+	// that committed after s was taken. If s is not protected, the call fails with ErrTooOld if a
+	// horizon returned by OldestRequired or CheckpointProjection has passed s, or if PruneAborted
+	// has forgotten an xid since s was taken. A manager
 	// may also return ErrTooOld in two more cases: a call of OldestRequired at some
 	// earlier instant would have returned a horizon that passes s, or the manager compacts
 	// its log (see [Collapser]). Otherwise the call succeeds. The zero Snapshot and
 	// another manager's snapshot fail with ErrForeign.
 	//
-	// The call never fails for a result of Snapshot whose owner is still active. It need not
-	// fail because of a prune if s has an active owner from Retain or [Snapshot.WithOwner].
+	// The call need not fail because of a prune while any snapshot is protected that was taken before
+	// the prune forgot its xids. Nor need it if s has an active owner from Retain or WithOwner. If the
+	// call succeeds, the guard has the answers of s in these cases too.
 	RetainSnapshot(s Snapshot) (Guard, error)
 
 	// OldestRequired returns the horizon for vacuum: the oldest Xid that a transaction
@@ -144,8 +146,8 @@ type Retainer interface {
 	// and may be lower otherwise or in a [Lagger]. It moves backwards only if an older Xid
 	// is newly pinned. A pin at or above PeekNext takes effect once the allocator passes it.
 	//
-	// A snapshot is protected while it is a live guard. A result of Snapshot or
-	// BeginSerializable (see [Serializer]) is protected while its owner is active.
+	// A snapshot is protected while it is a live guard, also that of a [Session]. A result of Snapshot
+	// or BeginSerializable (see [Serializer]) is protected while its owner is active.
 	OldestRequired() (Xid, bool)
 }
 

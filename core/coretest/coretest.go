@@ -111,13 +111,13 @@ func (f Failure) Error() string {
 // layers are the layers of the kit, in the order in which they run: the quick
 // and sharp ones first.
 var layers = []layer{
-	{"Promises", slices.Concat(promises, ownership), true},
+	{"Promises", slices.Concat(promises, ownership, sharing, endings), true},
 	{"Cases", cases, true},
 	{"Misuse", misuses, true},
 	{"Serializability", serializability, true},
 	{"Sessions", sessions, true},
 	{"Specification", matching, true},
-	{"Stress", stresses, false}, // needs the processors for itself
+	{"Stress", slices.Concat(stresses, endingStresses), false}, // needs the processors for itself
 }
 
 type layer struct {

@@ -208,6 +208,13 @@ func (g *routedGuard) Release(uint64) bool {
 	return true
 }
 
+// Live needs mu, so it does not see the middle of a Release.
+func (g *routedGuard) Live(uint64) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return !g.released
+}
+
 func mustSucceed(method string, err error) {
 	if err != nil {
 		panic(fmt.Sprintf("a session's %s returned %q, want nil", method, err))

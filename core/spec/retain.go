@@ -84,20 +84,38 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	if !ok {
 		return core.Guard{}, core.ErrForeign
 	}
-	if m.passed(v, m.answered) || m.forgot > v.at && m.Status(ownerOf(s)) != core.Active {
+	if m.passed(v, m.answered) || m.prunedUnprotected(v) && m.Status(ownerOf(s)) != core.Active {
 		return core.Guard{}, core.ErrTooOld
 	}
 	return m.guard(s), nil
 }
 
+// prunedUnprotected reports whether an xid was forgotten after v, and before every snapshot that is protected now.
+func (m *Manager) prunedUnprotected(v *view) bool {
+	oldest := m.oldestProtected(m.now + 1)
+	return slices.ContainsFunc(m.begun, func(t *tx) bool {
+		return t.aborted && v.at < t.committed && t.committed < oldest
+	})
+}
+
+// protects reports whether v is a live guard, or a result of Snapshot whose owner is active.
+func (m *Manager) protects(v *view) bool {
+	for _, g := range m.guards {
+		if g.at == v.at {
+			return true
+		}
+	}
+	return v.held()
+}
+
 // MayRefuse reports whether the contract lets an implementation reject
 // RetainSnapshot(s) although m accepts it. That is allowed if a call of
 // OldestRequired could have returned a horizon past s, or if the implementation may
-// have pruned or compacted state that s needs. It is not while the owner of s protects it.
+// have pruned or compacted state that s needs. It is not allowed while s is protected.
 func (m *Manager) MayRefuse(s core.Snapshot) bool {
 	v, ok := m.own(s)
 	m.reached = max(m.reached, m.Required())
-	if ok && v.held() && v.holder.xid == ownerOf(s) {
+	if ok && m.protects(v) {
 		return false
 	}
 	return !ok || m.passed(v, m.reached) || m.forgot > v.at || m.mayHaveCollapsed(v)
@@ -158,16 +176,8 @@ func (m *Manager) GaveUp(x core.Xid, s core.Snapshot, no uint64) bool {
 func (m *Manager) collapsible() uint64 { return max(m.collapsed, m.oldestProtected(m.now+1)) }
 
 // MayForget reports whether an implementation may return ErrTooOld from lookups
-// in s. That is allowed if nothing protects s and [Manager.MayRefuse] reports true for s.
-func (m *Manager) MayForget(s core.Snapshot) bool {
-	v, ok := m.own(s)
-	for _, g := range m.guards {
-		if ok && g.at == v.at {
-			return false
-		}
-	}
-	return m.MayRefuse(s) && !(ok && v.held())
-}
+// in s. That is allowed if [Manager.MayRefuse] reports true for s.
+func (m *Manager) MayForget(s core.Snapshot) bool { return m.MayRefuse(s) }
 
 // passed reports whether a horizon has passed v: what v hides, and has
 // committed, may have lost the versions that v needs.
@@ -208,6 +218,8 @@ func (m *Manager) guard(s core.Snapshot) core.Guard {
 }
 
 type holder Manager
+
+func (h *holder) Live(token uint64) bool { return h.guards[token] != nil }
 
 func (h *holder) Release(token uint64) bool {
 	m := (*Manager)(h)

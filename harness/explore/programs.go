@@ -8,7 +8,8 @@ import (
 
 // Programs lists the programs that every variant is checked with. Each is small
 // and looks for one bug.
-var Programs = slices.Concat(plainPrograms, ownerPrograms, serialPrograms, sessionPrograms, sessionsOnlyPrograms, csnPrograms, waitPrograms)
+var Programs = slices.Concat(plainPrograms, ownerPrograms, sharePrograms, serialPrograms, sessionPrograms,
+	sessionsOnlyPrograms, csnPrograms, waitPrograms)
 
 // plainPrograms have no serializable transactions.
 var plainPrograms = []Program{

@@ -176,3 +176,6 @@ func (g *sessionGuard) Release(uint64) bool {
 	g.session = nil
 	return s != nil && s.Release() == nil
 }
+
+// Live implements [core.LiveHolder]. As with Release, only the session's thread may call it.
+func (g *sessionGuard) Live(uint64) bool { return g.session != nil }

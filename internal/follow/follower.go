@@ -309,9 +309,22 @@ func (f *Follower) retainSnapshot(c *Call, a *Answer) bool {
 	case a.is(TooOld) && mayRefuse && want.Kind != Foreign:
 		g.Release()
 		return true
+	case a.is(TooOld) && f.seemsProtected(s):
+		return f.no("%v; %s", want, horizon.Shared)
 	default:
 		return f.no("%v", want)
 	}
+}
+
+// seemsProtected reports whether s has a live guard or an active owner. It only chooses the words of a rejection.
+func (f *Follower) seemsProtected(s core.Snapshot) bool {
+	for i, other := range f.Snaps {
+		_, owner, _, _, at := other.Parts()
+		if at == instant(s) && (f.Guards[i].Err() == nil || core.IsActive(f.Spec, owner)) {
+			return true
+		}
+	}
+	return false
 }
 
 // MayForget reports whether a lookup in s, a snapshot of the specification, may return ErrTooOld.

@@ -17,6 +17,10 @@ const (
 	Owner = "a snapshot is protected until its owner finishes: let the first Snapshot(x) of an active x hold back " +
 		"the horizon and keep its answers as a guard does, but defer no prune, and end that however x commits or aborts"
 
+	// Shared follows the text of a failure in which RetainSnapshot has refused a protected snapshot.
+	Shared = "RetainSnapshot must accept a snapshot that a live guard or an active owner protects, even after a prune: " +
+		"before you return ErrTooOld, check whether a protected snapshot is at least as old"
+
 	Backwards = "too low: below an earlier result although no older xid was pinned"
 	WrongFlag = "the boolean must say whether it is below PeekNext"
 )

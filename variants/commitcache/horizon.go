@@ -2,7 +2,6 @@ package commitcache
 
 import (
 	"xidlab/core"
-	"xidlab/internal/ledger"
 	"xidlab/internal/ledger/contract"
 )
 
@@ -38,24 +37,24 @@ func (m *Manager) horizon() core.Xid {
 }
 
 // At implements [contract.Reader].
-func (g *guard) At() uint64 { return g.entry.At }
+func (r *reader) At() uint64 { return r.at }
 
 // FirstHidden implements [contract.Reader].
-func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
-	m := g.m
-	from = max(from, g.minUncommitted)
-	allocated := min(limit, g.bound)
+func (r *reader) FirstHidden(from, limit core.Xid) core.Xid {
+	m := r.m
+	from = max(from, r.minUncommitted)
+	allocated := min(limit, r.bound)
 	for end := min(allocated, from+m.longWalk()); from < end; from++ {
-		if m.finishedBy(from, g.At()) == no && !m.book.HasAborted(from) {
+		if m.finishedBy(from, r.At()) == no && !m.book.HasAborted(from) {
 			return from
 		}
 	}
-	for _, x := range m.finishedAfter(g.At(), from, allocated) {
+	for _, x := range m.finishedAfter(r.At(), from, allocated) {
 		if !m.book.HasAborted(x) {
 			return x
 		}
 	}
-	return m.book.FirstCommitted(max(from, g.bound), limit) // a gap has no CSN, but is hidden if it begins here or later
+	return m.book.FirstCommitted(max(from, r.bound), limit) // a gap has no CSN, but is hidden if it begins here or later
 }
 
 // RetainSnapshot implements [core.Retainer].
@@ -66,8 +65,8 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	}
 	m.lockBoth()
 	defer m.unlockBoth()
-	candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
-	if at < m.lost.Read().maxCSN || m.book.TooOld(s, candidate) {
+	candidate := &reader{m: m, at: at, minUncommitted: low, bound: high}
+	if at < m.lost.Read().maxCSN || m.book.TooOld(candidate, m.snapshots.Read().guards.Since) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	m.old.setFloor(min(at, m.old.state.Read().floor), m.lost.Write()) // I4

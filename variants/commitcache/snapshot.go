@@ -4,22 +4,29 @@ import (
 	"xidlab/core"
 	"xidlab/internal/ledger"
 	"xidlab/internal/ledger/contract"
+	"xidlab/internal/sync/atomic"
 )
 
 // A snapshotList is the state under dbMutex.
 type snapshotList struct {
 	guards ledger.Guards[*guard]
 	spare  []*guard
-	owners ledger.Owners[guard]
+	owners ledger.Owners[reader]
+}
+
+// A reader is a snapshot as the horizon sees it.
+type reader struct {
+	m              *Manager
+	at             uint64
+	minUncommitted core.Xid
+	bound          core.Xid
 }
 
 // A guard is a reusable entry of the snapshot list.
 type guard struct {
-	m              *Manager
-	entry          ledger.Guard[*guard]
-	minUncommitted core.Xid
-	bound          core.Xid // of its snapshot
-	token          uint64   // advances at each release
+	reader
+	entry ledger.Guard[*guard]
+	token atomic.Uint64 // advances at each release; Live reads it without dbMutex
 }
 
 // Collapses implements [core.Collapser]: eviction discards CSNs that no guard needs.
@@ -33,7 +40,7 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	if self != core.None {
 		at := m.lockAndCapture(&s, self, minUncommitted)
 		if _, owner, _, _, _ := s.Parts(); owner != core.None {
-			first := guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: minUncommitted, bound: s.Bound()}
+			first := reader{m: m, at: at, minUncommitted: minUncommitted, bound: s.Bound()}
 			m.snapshots.Write().owners.Add(owner, at, first, m.isActive)
 		}
 		m.dbMutex.Unlock()
@@ -105,13 +112,14 @@ func (m *Manager) capture(s *core.Snapshot, self, minUncommitted core.Xid) (at u
 func (m *Manager) register(result *core.Guard, minUncommitted core.Xid, at uint64) {
 	list := m.snapshots.Write()
 	if len(list.spare) == 0 {
-		list.spare = append(list.spare, &guard{m: m})
+		list.spare = append(list.spare, &guard{reader: reader{m: m}})
 	}
 	g := list.spare[len(list.spare)-1]
 	list.spare = list.spare[:len(list.spare)-1]
-	g.entry, g.minUncommitted, g.bound = ledger.Guard[*guard]{At: at, State: g}, minUncommitted, result.Bound()
+	g.at, g.minUncommitted, g.bound = at, minUncommitted, result.Bound()
+	g.entry = ledger.Guard[*guard]{At: at, State: g}
 	list.guards.Insert(&g.entry)
-	core.SetGuard(result, g, g.token)
+	core.SetGuard(result, g, g.token.Load())
 }
 
 // Release implements [core.Holder] under dbMutex, and commitQueue if a prune waits for g.
@@ -132,12 +140,15 @@ func (g *guard) Release(token uint64) bool {
 	return released
 }
 
+// Live implements [core.LiveHolder] without a lock.
+func (g *guard) Live(token uint64) bool { return g.token.Load() == token }
+
 func (g *guard) unregister(token uint64) bool {
 	list := g.m.snapshots.Write()
-	if g.token != token {
+	if !g.Live(token) {
 		return false
 	}
-	g.token++
+	atomic.StorePlain(&g.token, token+1) // visible before the unlock lets a horizon or a prune pass g
 	list.guards.Remove(&g.entry)
 	if len(list.spare) < ledger.MaxSpares {
 		list.spare = append(list.spare, g)

@@ -22,6 +22,7 @@
 //
 // [Manager.RetainSnapshot] announces an older snapshot, and then refuses it if a vacuum has passed it already.
 // A vacuum looks for such guards again before its result takes effect. So at least one of the two sees the other.
+// No vacuum has passed the snapshot if one at least as old is still protected, so sharing a snapshot always succeeds.
 //
 // # Why memory is bounded
 //

@@ -32,9 +32,11 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 //	I8  m.horizon never falls; a pin lowers only the result of OldestRequired. A vacuum raises
 //	    m.passed and then reads the guards of RetainSnapshot. RetainSnapshot announces its guard
 //	    and then reads m.passed. So at least one of them sees the other, and gives up.
+//	    RetainSnapshot need not give up if it then finds a protected snapshot that is at least as
+//	    old. The vacuum sees that snapshot, or the new guard.
 //
-// A vacuum that gives up leaves m.passed raised. RetainSnapshot may then refuse more snapshots than necessary, but only
-// ones that a horizon could have passed, which the contract allows.
+// A vacuum that gives up leaves m.passed raised, even above a live guard. RetainSnapshot may then refuse more snapshots
+// than necessary. But these are unprotected, and a horizon could have passed them, so the contract allows it.
 func (m *Manager) publish(from core.Xid, reached commitlog.Horizon) bool {
 	counter.RaiseTo(&m.passed, reached.CSN)
 	if m.guards.OldestRetained() < reached.CSN {

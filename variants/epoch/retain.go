@@ -54,7 +54,7 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 }
 
 // touchDirectory installs a copy of the directory that records the new guard. It fails if a horizon (I8), a compaction
-// (I14) or a prune (I19) has passed csn.
+// (I14) or a prune (I19) has passed csn. Dropped is exact, but the other two checks also fail for protected snapshots.
 func (m *Manager) touchDirectory(grant guards.Grant, owner core.Xid, csn uint64) bool {
 	for {
 		d := m.afterDeferredPrune()
@@ -72,8 +72,24 @@ func (m *Manager) touchDirectory(grant guards.Grant, owner core.Xid, csn uint64)
 	}
 }
 
-// protects reports whether a live guard or an active owner has a snapshot at csn or below. That snapshot has kept the
-// horizon and the rules of all later prunes so far, and from now on the caller's grant does.
+// protects reports whether a live guard or an active owner has a snapshot at csn or below. That snapshot has held back
+// horizons and sweeps so far, and the caller's grant continues that. For example, guard A is at CSN 10, a deferred prune
+// has run at 12, and a reader shares A's snapshot while A is released:
+//
+//   - A horizon or a compaction that misses A reads the guards of RetainSnapshot afterwards. It finds the grant, which
+//     was announced before this scan found A.
+//   - If A's Release runs another deferred prune, it replaces the directory. The caller loaded that before this scan,
+//     so its CAS fails. The next scan misses A, and the call is refused.
+//
+// The snapshot's own owner is only a shortcut, because [core.Snapshot.WithOwner] may have replaced it.
 func (m *Manager) protects(owner core.Xid, csn uint64) bool {
-	return m.guards.OldestLive(0) <= csn || m.Status(owner) == core.Active && m.guards.OldestOwned(0) <= csn
+	if m.guards.OldestLive(0) <= csn {
+		return true
+	}
+	if m.guards.OldestOwned(0) > csn {
+		return false
+	}
+	// That slot may outlast its owner for a moment, and the contract requires a refusal once the owner has finished.
+	active := func(x core.Xid) bool { return m.Status(x) == core.Active }
+	return active(owner) || m.guards.Owners().AnyUpTo(csn, active)
 }

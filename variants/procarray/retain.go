@@ -39,7 +39,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (g core.Guard, err error) {
 	defer c.Unlock()
 	m.procArrayLock.Lock()
 	defer m.procArrayLock.Unlock()
-	if m.book.TooOld(s, data) {
+	if m.book.TooOld(data, func() uint64 { return m.scanXmins().at }) {
 		return g, core.ErrTooOld
 	}
 	g.Snapshot = s
@@ -86,6 +86,13 @@ func (g *guard) Release(token uint64) (released bool) {
 		m.settle(m.book.Settle)
 	})
 	return released
+}
+
+// Live implements [core.LiveHolder]. It locks only the guard's connection, which Release holds while it ends g.
+func (g *guard) Live(token uint64) bool {
+	g.c.Lock()
+	defer g.c.Unlock()
+	return g.token == token
 }
 
 func (g *guard) unregister(token uint64) bool {

@@ -83,7 +83,8 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	v, g := m.closedView(c), core.Guard{Snapshot: s}
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	if m.book.TooOld(s, ids) {
+	// The list also has closed views. But while the book awaits the oldest one, settle has left an open one first.
+	if m.book.TooOld(ids, m.views.Read().Since) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	v.place(ids)
@@ -173,6 +174,13 @@ func (v *view) Release(token uint64) (released bool) {
 		}
 	})
 	return released
+}
+
+// Live implements [core.LiveHolder]. It locks only the view's connection, which Release holds while it closes v.
+func (v *view) Live(token uint64) bool {
+	v.c.Lock()
+	defer v.c.Unlock()
+	return v.token == token
 }
 
 func (v *view) surplus() bool { return len(v.c.State.Read().closed) >= ledger.MaxSpares }

@@ -100,18 +100,17 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 	return s.register(m.guarding(snap), snap)
 }
 
-// RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
-// horizon has passed s, or an xid was pruned since s was taken and no active owner
-// protects s. It costs O(log guards). Unless a guard at least as old as s is live, it also
-// scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
+// RetainSnapshot implements [core.Retainer]. It succeeds in O(log guards) if a snapshot at least as old as s is
+// protected. Otherwise it fails exactly if a returned horizon has passed s, or an xid was pruned since s was taken.
+// It then also scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s, g := m.state.Write(), m.guarding(snap)
-	switch _, owner, _, _, _ := snap.Parts(); {
+	switch {
 	case g == nil:
 		return core.Guard{}, core.ErrForeign
-	case s.active.Has(owner) && s.owners.Since(s.active.Has) <= g.At: // nothing has passed it (I5, I6)
+	case s.protectedSince() <= g.At: // nothing has passed it (I5, I6)
 	case s.forgot > g.At || s.passed(g):
 		return core.Guard{}, core.ErrTooOld
 	}
@@ -121,9 +120,6 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 // passed reports whether a horizon that was answered is above something that g
 // would protect. Nothing below such a horizon is active (I4).
 func (s *state) passed(g *ledger.Guard[walk]) bool {
-	if s.guards.Since() <= g.At {
-		return false // it would have passed that live guard too
-	}
 	return g.State.floor(s, core.None, s.answered) < s.answered
 }
 
@@ -139,6 +135,14 @@ func (g *guard) Release(token uint64) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return g.release(token)
+}
+
+// Live implements [core.LiveHolder] under the read lock, because an atomic token would slow every Release.
+func (g *guard) Live(token uint64) bool {
+	m := g.State.m
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	return token == g.State.token
 }
 
 // release needs the lock for writing.

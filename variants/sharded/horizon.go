@@ -65,7 +65,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
 	active := m.oldestUnfinished() // I8: before the guards
-	oldest, _ := m.scanGuards()
+	oldest := m.scanGuards()
 	h := m.answer(active, oldest)
 	return h, h < m.bound()
 }

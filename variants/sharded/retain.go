@@ -43,7 +43,7 @@ type record struct {
 	seated bool        // the guard is part of a session, so it never becomes a spare
 
 	hidden hidden
-	token  uint64 // advances at each release
+	token  atomic.Uint64 // advances at each release; Live reads it without the lock
 
 	_ [64]byte // keeps the guards of two processors on separate cache lines
 }
@@ -83,9 +83,8 @@ func (m *Manager) oldestGuard() (oldest *ledger.Guard[record]) {
 	return oldest
 }
 
-// scanGuards locks one guard shard at a time, and returns what the oldest snapshot that it finds hides. It also returns
-// that of the oldest snapshot of an active transaction.
-func (m *Manager) scanGuards() (oldest, owned hidden) {
+// scanGuards locks one guard shard at a time, and returns what the oldest protected snapshot that it finds hides.
+func (m *Manager) scanGuards() (oldest hidden) {
 	for k := range m.guards {
 		home := &m.guards[k]
 		if !home.used.Load() {
@@ -94,7 +93,7 @@ func (m *Manager) scanGuards() (oldest, owned hidden) {
 		m.visit(home)
 		r := home.records.Read()
 		if r.owners.Len() > 0 {
-			owned = owned.older(m.oldestOwned(home))
+			oldest = oldest.older(m.oldestOwned(home))
 		}
 		if g := r.live.Oldest(); g != nil {
 			oldest = oldest.older(g.State.hidden)
@@ -103,7 +102,7 @@ func (m *Manager) scanGuards() (oldest, owned hidden) {
 		}
 		home.mu.Unlock()
 	}
-	return oldest.older(owned), owned
+	return oldest
 }
 
 // Retain implements [core.Retainer]. It costs a snapshot and a lock that other processors rarely take.
@@ -115,10 +114,9 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	return g
 }
 
-// RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
-// horizon has passed s, or an xid was pruned since s was taken and no active owner protects s.
-// It costs O(processors + log guards). Unless a snapshot at least as old as s is protected, it also
-// scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
+// RetainSnapshot implements [core.Retainer]. It succeeds in O(processors + log guards) if a snapshot at least as old
+// as s is protected. Otherwise it fails exactly if a returned horizon has passed s, or an xid was pruned since s was
+// taken. It then also scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	h := m.hiddenFrom(&s)
 	if !h.exists() {
@@ -126,10 +124,8 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	}
 	m.horizon.Lock() // until the guard is registered, so that no horizon or prune passes it in between
 	defer m.horizon.Unlock()
-	oldest, owned := m.scanGuards()
-	_, owner, _, _, _ := s.Parts()
-	pruned := m.claims.Read().forgot > h.at && !(owned.covers(h) && m.isActive(owner)) // I11
-	if pruned || !oldest.covers(h) && m.passed(h) {
+	protected := m.scanGuards().covers(h) // I11: that snapshot may end now, but dropping its aborts needs horizon
+	if !protected && (m.claims.Read().forgot > h.at || m.passed(h)) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	g, home := core.Guard{Snapshot: s}, m.enter()
@@ -151,7 +147,7 @@ func (m *Manager) register(home *guardShard, h hidden) *guard {
 }
 
 // set makes result a handle of g. It needs the lock of the guard's shard.
-func (g *guard) set(result *core.Guard) { core.SetGuard(result, g, g.State.token) }
+func (g *guard) set(result *core.Guard) { core.SetGuard(result, g, g.State.token.Load()) }
 
 // Release implements [core.Holder]. It takes O(1) under the lock of one guard shard, unless a prune waits for g.
 func (g *guard) Release(token uint64) bool {
@@ -159,11 +155,14 @@ func (g *guard) Release(token uint64) bool {
 	return g.endAndUnlock(token)
 }
 
+// Live implements [core.LiveHolder] without a lock.
+func (g *guard) Live(token uint64) bool { return g.State.token.Load() == token }
+
 // endAndUnlock is Release for a caller that has locked the guard's shard.
 func (g *guard) endAndUnlock(token uint64) bool {
 	m, home, entry := g.State.m, g.State.home, (*ledger.Guard[record])(g)
 	r := home.records.Write()
-	if token != g.State.token {
+	if !g.Live(token) {
 		home.mu.Unlock()
 		return false
 	}
@@ -177,7 +176,7 @@ func (g *guard) endAndUnlock(token uint64) bool {
 	home.mu.Unlock()
 	m.lockGuards()
 	defer m.unlockGuards()
-	if r = home.records.Write(); token != g.State.token {
+	if r = home.records.Write(); !g.Live(token) {
 		return false
 	}
 	r.live.Remove(entry)
@@ -189,7 +188,7 @@ func (g *guard) endAndUnlock(token uint64) bool {
 // recycle ends g, which has left the live guards of r.
 func (g *guard) recycle(r *records) {
 	g.State.hidden.view = nil
-	g.State.token++
+	atomic.StorePlain(&g.State.token, g.State.token.Load()+1) // visible before the unlock lets a horizon or a prune pass g
 	if !g.State.seated {
 		r.spares.Put((*ledger.Guard[record])(g))
 	}

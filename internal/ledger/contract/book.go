@@ -145,13 +145,17 @@ func (b *Book) OwnedSince() uint64 {
 	return NoGuard
 }
 
-// TooOld reports whether a horizon or a prune has passed s, which r stands for. It needs the exclusive lock.
-func (b *Book) TooOld(s core.Snapshot, r Reader) bool {
-	if _, owner, _, _, _ := s.Parts(); b.status(owner) == core.Active && b.OwnedSince() <= r.At() {
-		return false
+// TooOld reports whether a horizon or a prune has passed r. Neither has while a snapshot at least as old is protected.
+// It needs the exclusive lock.
+//
+// guardedSince returns the instant of the oldest guard, or NoGuard. It need be exact only about the guards that
+// [Book.Awaits]. Their Release needs the lock, so the forgotten aborts stay until the caller has registered r.
+func (b *Book) TooOld(r Reader, guardedSince func() uint64) bool {
+	if b.state.Read().forgot > r.At() {
+		return guardedSince() > r.At() && b.OwnedSince() > r.At()
 	}
 	h := core.Xid(b.answered.Load())
-	return b.state.Read().forgot > r.At() || r.FirstHidden(core.None, h) < h
+	return r.FirstHidden(core.None, h) < h
 }
 
 // Prune is PruneAborted, given the instant of the oldest guard. The caller also holds

@@ -176,3 +176,4 @@ type holder struct {
 }
 
 func (h *holder) Release(uint64) bool { defer h.l.lock().Unlock(); return h.inner.Release() }
+func (h *holder) Live(uint64) bool    { defer h.l.lock().Unlock(); return h.inner.Err() == nil }

@@ -31,6 +31,7 @@ var edits embed.FS
 func faults() []mutant.Mutant {
 	return slices.Concat(
 		faultsOf("epoch-ordered", smallEpoch(epoch.Options{Block: 1})),
+		faultsOf("epoch-share", smallEpoch(epoch.Options{Block: 1})),
 		faultsOf("epoch-blocks", smallEpoch(epoch.Options{Block: 2, Cursors: 2})),
 		faultsOf("epoch-recycle", smallEpoch(epoch.Options{Block: 1, Fan: 2, Reclaim: epoch.Recycle})),
 		faultsOf("epoch-recycle-blocks", smallEpoch(epoch.Options{Block: 2, Cursors: 1, Fan: 2, Reclaim: epoch.Recycle})),

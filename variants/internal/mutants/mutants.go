@@ -24,6 +24,7 @@ const (
 	abortHoldsHorizon
 	activeDeleterFrees
 	abortedDeleterFrees
+	anyGuardShares
 	anyOwner
 	boundary
 	capturesThenRegisters
@@ -43,6 +44,8 @@ const (
 	groupTakesTwice
 	inProgressMissesOldest
 	lateAbortsForgotten
+	liveUntilReleaseReturns
+	liveWhileAnyGuard
 	observedUnguarded
 	observesActive
 	observesTooMuch
@@ -56,6 +59,7 @@ const (
 	poolOverlaps
 	protectsLatest
 	pruneEndsProtection
+	pruneEndsSharing
 	pruneGivesUp
 	pruneIgnoresGuards
 	pruneIgnoresPins
@@ -66,6 +70,8 @@ const (
 	reservedInProgress
 	retainsTooOld
 	rollsBackCommitted
+	shareShowsPruned
+	sharingNeedsOwner
 	snapshotsUnprotected
 	staleCache
 	statusRemembers
@@ -95,6 +101,7 @@ var small = []mutant.Mutant{
 	of("AbortedVisible", "a snapshot includes aborted transactions", abortedVisible, mutant.Stress),
 	of("AbortHoldsHorizon", "a guard holds the horizon at an aborted xid", abortHoldsHorizon),
 	of("ActiveDeleterFrees", "another transaction's uncommitted delete frees a unique key", activeDeleterFrees),
+	of("AnyGuardShares", "RetainSnapshot accepts a pruned snapshot while any guard is live, even a newer one", anyGuardShares),
 	of("AnyOwner", "the xid passed to Snapshot becomes the owner even if it is not active", anyOwner),
 	of("Boundary", "the horizon computation uses < instead of <=", boundary, mutant.Stress),
 	of("CapturesThenRegisters", "Retain takes the snapshot and registers it in two separate steps", capturesThenRegisters, mutant.Stress),
@@ -114,6 +121,8 @@ var small = []mutant.Mutant{
 	of("GroupTakesTwice", "CommitGroup accepts a duplicate member", groupTakesTwice, mutant.Stress),
 	of("InProgressMissesOldest", "InProgress omits the oldest active xid", inProgressMissesOldest, mutant.Stress),
 	of("LateAbortsForgotten", "a deferred prune forgets xids that aborted after the call", lateAbortsForgotten, mutant.Stress),
+	of("LiveUntilReleaseReturns", "Err reports a guard as live after the horizon has passed it", liveUntilReleaseReturns),
+	of("LiveWhileAnyGuard", "Err reports a released guard as live while another guard exists", liveWhileAnyGuard),
 	of("ObservedUnguarded", "a guard does not hold the horizon back for commits that were replayed after the guard was taken", observedUnguarded),
 	of("ObservesActive", "ObserveCommitted accepts an unfinished xid", observesActive, mutant.Stress),
 	of("ObservesTooMuch", "ObserveCommitted accepts an xid above MaxXid", observesTooMuch, mutant.Stress),
@@ -127,6 +136,7 @@ var small = []mutant.Mutant{
 	of("PoolOverlaps", "Begin also hands out the xids reserved for AllocateCommitted", poolOverlaps, mutant.Stress),
 	of("ProtectsLatest", "a transaction's later snapshot ends the protection of its first", protectsLatest),
 	of("PruneEndsProtection", "RetainSnapshot refuses the snapshot of an active transaction after a prune", pruneEndsProtection),
+	of("PruneEndsSharing", "RetainSnapshot refuses the snapshot of a live guard after a prune", pruneEndsSharing),
 	of("PruneGivesUp", "a prune that a guard defers never runs", pruneGivesUp),
 	of("PruneIgnoresGuards", "a prune forgets an abort that a live guard still needs", pruneIgnoresGuards, mutant.Stress),
 	of("PruneIgnoresPins", "a prune forgets a pinned xid", pruneIgnoresPins),
@@ -137,6 +147,8 @@ var small = []mutant.Mutant{
 	of("ReservedInProgress", "InProgress lists reserved or aborted xids", reservedInProgress, mutant.Stress),
 	of("RetainsTooOld", "RetainSnapshot accepts a snapshot that the horizon has passed (PostgreSQL)", retainsTooOld, mutant.Stress),
 	of("RollsBackCommitted", "a rollback after a commit succeeds (DuckDB)", rollsBackCommitted, mutant.Stress),
+	of("ShareShowsPruned", "a guard of RetainSnapshot includes the aborts that were pruned after its snapshot", shareShowsPruned),
+	of("SharingNeedsOwner", "RetainSnapshot refuses an active transaction's snapshot after a prune and WithOwner", sharingNeedsOwner),
 	of("SnapshotsUnprotected", "the snapshot of an active transaction does not hold the horizon back", snapshotsUnprotected, mutant.Stress),
 	of("StaleCache", "a cached snapshot is reused after AllocateCommitted, ObserveCommitted or a prune (PostgreSQL)", staleCache, mutant.Stress),
 	of("StatusRemembers", "Status reports a pruned xid as aborted", statusRemembers, mutant.Stress),

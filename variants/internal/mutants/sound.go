@@ -33,6 +33,7 @@ type manager struct {
 	answered core.Xid // the largest horizon ever answered
 	forgot   uint64   // the instant when a prune last forgot something
 	deferred []prune
+	ending   uint64   // the token in the middle of Release, for liveUntilReleaseReturns
 	cached   *view    // for staleCache
 	held     core.Xid // for unordered
 }
@@ -502,6 +503,12 @@ func (m *manager) guardedBefore(at uint64) bool {
 	return false
 }
 
+func (m *manager) ownedBefore(at uint64) bool {
+	return slices.ContainsFunc(m.listed, func(t listedTx) bool {
+		return t.status == core.Active && t.first != nil && t.first.at < at
+	})
+}
+
 func (m *manager) forget(p prune, pinnedToo bool) int {
 	set := m.where(func(x core.Xid, t *tx) bool {
 		return (x < p.below || m.is(pruneTakesBound) && x == p.below) && t.status == core.Aborted && !t.forgotten &&
@@ -539,7 +546,16 @@ func (m *manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	}
 	x, hides := m.hiddenBy(v)
 	_, owner, _, _, _ := s.Parts()
-	pruned := m.forgot > v.at && (m.status(owner) != core.Active || m.is(pruneEndsProtection))
+	guarded := m.guardedBefore(v.at+1) && !m.is(pruneEndsSharing)
+	owned := m.ownedBefore(v.at+1) && !m.is(pruneEndsProtection) && (m.status(owner) == core.Active || !m.is(sharingNeedsOwner))
+	pruned := m.forgot > v.at && !guarded && !owned && (len(m.guards) == 0 || !m.is(anyGuardShares))
+	if m.is(shareShowsPruned) {
+		shown := *v
+		shown.hidden = slices.DeleteFunc(slices.Clone(v.hidden), func(x core.Xid) bool {
+			return m.txs[x] != nil && m.txs[x].forgotten
+		})
+		s = core.NewSnapshot(&shown, owner, shown.low(), shown.high, 0)
+	}
 	if (hides && x < m.answered || pruned) && !m.is(retainsTooOld) {
 		return core.Guard{}, core.ErrTooOld
 	}
@@ -558,6 +574,15 @@ func (m *manager) guard(s core.Snapshot) core.Guard {
 
 type holder manager
 
+func (h *holder) Live(token uint64) bool {
+	m := (*manager)(h)
+	defer m.lock()()
+	if m.is(liveWhileAnyGuard) {
+		return len(m.guards) > 0
+	}
+	return m.guards[token] != nil || token == m.ending
+}
+
 func (h *holder) Release(token uint64) bool {
 	m := (*manager)(h)
 	defer m.lock()()
@@ -566,6 +591,9 @@ func (h *holder) Release(token uint64) bool {
 		return m.is(releasesTwice)
 	}
 	delete(m.guards, token)
+	m.ending = token
+	m.pause(liveUntilReleaseReturns)
+	m.ending = 0
 	if m.is(equalGuardsReleased) {
 		maps.DeleteFunc(m.guards, func(_ uint64, o *view) bool { return o.high == v.high })
 	}

@@ -69,8 +69,7 @@
 //     higher ObserveCommitted is called. In an ordered manager, a replayed xid commits when
 //     the bound passes it, unless an AllocateCommitted can have reserved it.
 //   - ErrTooOld is accepted if a transaction may have finished or been pruned since
-//     the snapshot, and no guard taken with the snapshot is live. After a prune,
-//     RetainSnapshot may return it for a guard of Retain too. In an unordered manager,
+//     the snapshot, and no single guard or owner protects it throughout the call. In an unordered manager,
 //     discarding a reserved xid counts as a finish. The checker assumes such a discard
 //     unless a later snapshot, checkpoint or PeekNext records a bound, and completed calls
 //     hand out every xid below that bound. So after one unused xid, it accepts ErrTooOld

@@ -324,25 +324,21 @@ func (c *checker) mayHaveFinished(from, to int64) bool {
 // tooOld: q, about snapshot s, was refused as too old. That needs a reason:
 // something may have finished since (a manager that does not collapse needs a commit),
 // or may have been forgotten, or a reserved xid may have been discarded; and no guard of the same snapshot may live.
-// Only after a prune may RetainSnapshot refuse a snapshot that has a guard, and never one that its owner protects.
 func (c *checker) tooOld(q, s int32) {
 	if s == none {
 		return
 	}
 	o := &c.ops[q]
-	pruned := o.Kind == history.RetainSnapshot && (c.past.pruned > 1 || c.firstPrune <= o.Return)
+	advice := ""
+	if o.Kind == history.RetainSnapshot {
+		advice = "; " + wrong.Shared
+	}
 	for _, g := range c.guardsOf[s] {
-		if pruned && !g.owned {
-			continue
-		}
-		if o.Kind == history.RetainSnapshot && g.op != s {
-			continue // before it was granted, a horizon may have passed the snapshot that nobody asked for
-		}
 		if c.ops[g.op].Return < o.Call && (g.ended == history.Pending || g.ended > o.Return) {
 			if g.owned {
 				c.bad(fmt.Sprintf("%s, but its owner was active the whole time: %s; %s", c.say(q), c.say(s), wrong.Owner), int(s), int(q))
 			}
-			c.bad(fmt.Sprintf("%s, but a guard protected the snapshot the whole time: %s", c.say(q), c.say(g.op)), int(s), int(g.op), int(q))
+			c.bad(fmt.Sprintf("%s, but a guard protected the snapshot the whole time: %s%s", c.say(q), c.say(g.op), advice), int(s), int(g.op), int(q))
 		}
 	}
 	if c.isPast(s) || c.past.pruned > 1 {

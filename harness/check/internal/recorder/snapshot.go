@@ -1,6 +1,8 @@
 package recorder
 
 import (
+	"errors"
+
 	"xidlab/core"
 	"xidlab/harness/check/internal/history"
 )
@@ -39,6 +41,12 @@ type guard struct {
 	g  core.Guard
 }
 
+// A liveGuard is a guard whose manager can tell whether it has ended.
+type liveGuard struct{ *guard }
+
+// Live implements [core.LiveHolder]. The history does not record the call.
+func (g liveGuard) Live(uint64) bool { return g.g.Err() == nil }
+
 // slab is how many snapshots, or guards, are allocated at once.
 const slab = 512
 
@@ -71,7 +79,11 @@ func (w *Worker) hold(from *origin, id uint64, g core.Guard) core.Guard {
 	}
 	w.guards = append(w.guards, guard{w, id, g})
 	own := &w.guards[len(w.guards)-1]
-	return core.NewGuard(w.wrap(from, g.Snapshot, own), own, 0)
+	s := w.wrap(from, g.Snapshot, own)
+	if errors.Is(g.Err(), errors.ErrUnsupported) {
+		return core.NewGuard(s, own, 0)
+	}
+	return core.NewGuard(s, liveGuard{own}, 0)
 }
 
 // taken notes what s is.

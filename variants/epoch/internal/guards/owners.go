@@ -1,6 +1,8 @@
 package guards
 
 import (
+	"slices"
+
 	"xidlab/core"
 	"xidlab/internal/sync/atomic"
 	"xidlab/variants/epoch/internal/clock"
@@ -50,6 +52,15 @@ func (t *Table) OldestOwned(now uint64) uint64 {
 		return o.table.first(now, forHorizon)
 	}
 	return clock.Never
+}
+
+// AnyUpTo reports whether a transaction for which active is true has a snapshot at csn or below. It scans the slots.
+func (o *Owners) AnyUpTo(csn uint64, active func(core.Xid) bool) bool {
+	return slices.ContainsFunc(o.table.all(), func(s *Slot) bool {
+		t := s.Tenant()
+		at, named := t.CSN()
+		return named && at <= csn && active(t.Owner()) && s.word.Load() == t.word // I23: the owner is that of this word
+	})
 }
 
 // Place returns the Place that the calling goroutine maps to.
