@@ -132,7 +132,7 @@
 //   - If the manager has no guards, prune it only while no transaction is open.
 //
 // A transaction belongs to one store. To read two stores at one instant, give its snapshot to the other's BeginAt.
-// After a prune, that can fail with core.ErrTooOld even though the first transaction is open. Begin both anew then.
+// That succeeds while the first transaction is open, unless its level is ReadCommitted.
 //
 // # Costs of the vacuum
 //
@@ -153,7 +153,7 @@
 //
 //   - The first eight collections that are written, and those of Fill, have their own tables. These take 384 bytes for
 //     each stripe, or 24 KiB by default. All other collections and all vaults share one more such set of tables.
-//   - A deleted row of a collection with its own tables leaves 8 bytes in the index if the rows were inserted in the
-//     order of their ids. With Options.Buried, any deleted row keeps an empty version chain. With Options.Unlatched,
-//     a row of Fill always takes 256 bytes.
+//   - The index of such a table keeps up to 4 KiB of empty slots for each stripe.
+//   - With Options.Buried, any deleted row keeps an empty version chain. With Options.Unlatched, a row of Fill always
+//     takes 256 bytes.
 package mvcc

@@ -476,7 +476,7 @@ func TestExploreFaults(t *testing.T) {
 func TestModelFaults(t *testing.T) {
 	t.Setenv("XIDLAB_LONG", "0") // the quick size must suffice, and TestAgainstModel runs the long one
 	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused|" +
-		"RollbackInManagerBesidePrune)$"
+		"RollbackInManagerBesidePrune|IndexShrinks)$"
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
 		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
@@ -486,7 +486,8 @@ func TestModelFaults(t *testing.T) {
 		"store/writer-unguarded", "store/writer-keeps-guard", "store/refused-rollback-keeps-marks",
 		"store/refused-begin-keeps-guard", "store/settled-hints-forgotten", "store/watches-finished-parent",
 		"store/trim-miscounts", "store/aborts-a-later-deleter", "store/copy-ignores-deletion",
-		"store/copy-keeps-old-versions", "store/session-keeps-guard", "store/savepoint-unguarded"} {
+		"store/copy-keeps-old-versions", "store/session-keeps-guard", "store/savepoint-unguarded",
+		"store/shrink-loses-rows"} {
 		if out := tests.Run(t, name, sequential); (out == "") != (name == "") {
 			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)
 		}
@@ -513,6 +514,7 @@ func TestCostFaults(t *testing.T) {
 		"store/tables-unbounded":    "TestScopesKeepOnlyTheirRows",
 		"store/empty-scope-stays":   "TestScopesKeepOnlyTheirRows",
 		"store/index-never-shrinks": "TestShrunkTenantsFreeTheirIndex",
+		"store/slots-stay":          "TestIndexShrinks",
 
 		"store/quiet-store-keeps-arrays":   "TestQuietStoreFreesArraysAfterAnyHistory",
 		"store/trickle-is-not-quiet":       "TestQuietStoreFreesArraysAfterAnyHistory",

@@ -6,16 +6,24 @@ import (
 	"slices"
 )
 
-// maxDense bounds the slots that deleted rows leave behind in an index.
-const maxDense = 1 << 16
+// The slice of an index has at most maxDense slots, which bounds the time of one shrink. It shrinks only once it has
+// minDense slots.
+const (
+	minDense = 32
+	maxDense = 1 << 16
+)
 
-// An index finds the chains of one stripe. Rows that were inserted in the order of their ids,
-// from 0, are in a slice and need no hashing. All others are in a map for each scope.
+// An index finds the chains of one stripe. One run of rows that were inserted in the order of their ids
+// is in a slice and needs no hashing. All others are in a map for each scope.
+//
+// The slice shrinks once most of its slots are empty. So it follows the rows of a queue, and a deleted row leaves nothing.
 type index[V any] struct {
-	// Slot i is for the id i*stripes + stripe. It is nil if that has no chain.
-	dense           []*chain[V]
-	sparse          shrinkingMap[string, shrinkingMap[place, *chain[V]]] // by prefix; no inner map is empty
-	stripe, stripes uint32
+	// Slot i is for the id first + i*stripes. It is nil if that has no chain.
+	dense   []*chain[V]
+	first   uint64
+	sparse  shrinkingMap[string, shrinkingMap[place, *chain[V]]] // by prefix; no inner map is empty
+	stripes uint32
+	used    uint32 // the slots that are not nil
 }
 
 // A shrinkingMap frees its memory as it loses entries, which a Go map does not. The zero value is empty.
@@ -38,9 +46,17 @@ func (m *shrinkingMap[K, E]) delete(k K) {
 	}
 }
 
+// position returns the index in dense that is for p, if dense can have p. The index may be beyond its end.
+func (x *index[V]) position(p place) (i uint64, ok bool) {
+	return (p.id - x.first) / uint64(x.stripes), p.name == "" && p.id >= x.first
+}
+
+// place returns the place that the slot i is for.
+func (x *index[V]) place(i int) place { return place{id: x.first + uint64(i)*uint64(x.stripes)} }
+
 // slot returns the element of dense that is for p, or nil.
 func (x *index[V]) slot(p place) **chain[V] {
-	if i := p.id / uint64(x.stripes); p.name == "" && i < uint64(len(x.dense)) {
+	if i, ok := x.position(p); ok && i < uint64(len(x.dense)) {
 		return &x.dense[i]
 	}
 	return nil
@@ -56,21 +72,36 @@ func (x *index[V]) get(p place) *chain[V] {
 
 // insert requires that p has no chain. A new slot therefore hides no entry of the map.
 func (x *index[V]) insert(p place, c *chain[V]) {
-	switch s, n := x.slot(p), uint64(len(x.dense)); {
-	case s != nil:
-		*s = c
-	case p.name == "" && p.id/uint64(x.stripes) == n && n < maxDense:
+	if len(x.dense) == 0 {
+		x.first = p.id
+	}
+	i, ok := x.position(p)
+	switch n := uint64(len(x.dense)); {
+	case ok && i < n:
+		x.dense[i] = c
+		x.used++
+	case ok && i == n && n < maxDense:
 		x.dense = append(x.dense, c)
+		x.used++
 	default:
-		chains := x.sparse.entries[p.prefix()]
-		chains.set(p, c)
-		x.sparse.set(p.prefix(), chains)
+		x.insertSparse(p, c)
 	}
 }
 
+func (x *index[V]) insertSparse(p place, c *chain[V]) {
+	chains := x.sparse.entries[p.prefix()]
+	chains.set(p, c)
+	x.sparse.set(p.prefix(), chains)
+}
+
+// remove requires that p has a chain.
 func (x *index[V]) remove(p place) {
 	if s := x.slot(p); s != nil {
 		*s = nil
+		x.used--
+		if len(x.dense) >= minDense && beyondSlack(len(x.dense), int(x.used)) > 0 {
+			x.shrink()
+		}
 		return
 	}
 	chains := x.sparse.entries[p.prefix()]
@@ -78,6 +109,26 @@ func (x *index[V]) remove(p place) {
 		x.sparse.set(p.prefix(), chains)
 	} else {
 		x.sparse.delete(p.prefix())
+	}
+}
+
+// shrink keeps the longest end of dense that is at least half full, and moves the chains before it to the map. Half of
+// the remaining chains must go before the next call, so it costs O(1) amortised.
+func (x *index[V]) shrink() {
+	start, end := 0, len(x.dense)
+	for end > 0 && x.dense[end-1] == nil {
+		end--
+	}
+	for ; start < end && (x.dense[start] == nil || end-start > 2*int(x.used)); start++ {
+		if c := x.dense[start]; c != nil {
+			x.insertSparse(x.place(start), c)
+			x.used--
+		}
+	}
+	x.first = x.place(start).id
+	x.dense = slices.Delete(x.dense[:end], 0, start)
+	if cap(x.dense) > slack*slack*max(len(x.dense), minDense) { // a queue of steady length keeps its array
+		x.dense = append([]*chain[V](nil), x.dense...)
 	}
 }
 
@@ -90,7 +141,7 @@ func (x *index[V]) all() iter.Seq2[place, *chain[V]] {
 func (x *index[V]) in(prefixes ...string) iter.Seq2[place, *chain[V]] {
 	return func(yield func(place, *chain[V]) bool) {
 		for i, c := range x.dense {
-			if c != nil && !yield(place{id: uint64(i)*uint64(x.stripes) + uint64(x.stripe)}, c) {
+			if c != nil && !yield(x.place(i), c) {
 				return
 			}
 		}

@@ -161,7 +161,7 @@ func checkChains[V int | struct{}](t *table[V]) (versions int) {
 				used += len(c.versions)
 			}
 		}
-		if capacity != d.arrays.capacity || used != d.arrays.used {
+		if capacity != int(d.arrays.capacity) || used != int(d.arrays.used) {
 			panic(fmt.Sprintf("the arrays use %d of %d versions, but their accounts are %+v", used, capacity, d.arrays))
 		}
 	}

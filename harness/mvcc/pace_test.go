@@ -26,7 +26,7 @@ func (l *load) stripe() *striped[int] {
 
 // spareVersions returns the unused room in the arrays of the rows.
 func (l *load) spareVersions() int64 {
-	return beyondSlack(l.stripe().arrays.capacity, l.stripe().arrays.used)
+	return l.stripe().arrays.spare()
 }
 
 // batch gives each hot row the given number of versions, and reports whether that allocated an array.

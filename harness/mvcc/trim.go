@@ -53,7 +53,7 @@ func (d *striped[V]) measure(u *usage) {
 	if w := d.byCSN; w != nil {
 		entries += beyondSlack(cap(w.ahead.waiters)+cap(w.readers), len(w.ahead.waiters)+len(w.readers))
 	}
-	u.spare += perVersion*beyondSlack(d.arrays.capacity, d.arrays.used) + perEntry*entries
+	u.spare += perVersion*d.arrays.spare() + perEntry*entries
 	u.parked += perVersion * 2 * inlineVersions * int64(len(d.horizon.waiters))
 	u.written += perVersion * int64(d.written-d.counted)
 	d.counted = d.written
@@ -61,10 +61,13 @@ func (d *striped[V]) measure(u *usage) {
 
 // arrays lists the chains of a stripe that have outgrown their inline versions. Some may have left the index.
 type arrays[V any] struct {
-	capacity int // of all their arrays, in versions
-	used     int // the versions of those that are still too long for inline
+	capacity int32 // of all their arrays, in versions
+	used     int32 // the versions of those that are still too long for inline
 	chains   []*chain[V]
 }
+
+// spare returns the capacity, in versions, beyond what the arrays may have.
+func (a *arrays[V]) spare() int64 { return beyondSlack(int(a.capacity), int(a.used)) }
 
 // account follows an edit of a chain with an array. The chain had the given length and capacity before.
 func (a *arrays[V]) account(c *chain[V], length, capacity int) {
@@ -72,12 +75,12 @@ func (a *arrays[V]) account(c *chain[V], length, capacity int) {
 		a.chains, capacity = append(a.chains, c), 0
 		clear(c.inline[:]) // the old copies would keep their values alive
 	}
-	a.capacity += cap(c.versions) - capacity
+	a.capacity += int32(cap(c.versions) - capacity)
 	if length > inlineVersions {
-		a.used -= length
+		a.used -= int32(length)
 	}
 	if len(c.versions) > inlineVersions {
-		a.used += len(c.versions)
+		a.used += int32(len(c.versions))
 	}
 }
 
@@ -90,7 +93,7 @@ func (a *arrays[V]) trim() {
 			continue
 		}
 		c.versions = trimmed(c.versions)
-		left = arrays[V]{left.capacity + cap(c.versions), left.used + len(c.versions), append(left.chains, c)}
+		left = arrays[V]{left.capacity + int32(cap(c.versions)), left.used + int32(len(c.versions)), append(left.chains, c)}
 	}
 	*a = left
 }
@@ -136,7 +139,7 @@ func (t *table[V]) trim() {
 		if w := d.byCSN; w != nil {
 			w.ahead.waiters, w.readers = trimmed(w.ahead.waiters), trimmed(w.readers)
 		}
-		if beyondSlack(d.arrays.capacity, d.arrays.used) > 0 {
+		if d.arrays.spare() > 0 {
 			d.arrays.trim()
 		}
 		st.latch.Unlock()
