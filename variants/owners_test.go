@@ -97,7 +97,7 @@ func TestBurstOfOwnersIsFreed(t *testing.T) {
 //
 //ci:skip race -- It measures the heap of one goroutine.
 func TestIdleManagerDropsTheCopiesOfOwners(t *testing.T) {
-	for _, name := range []string{"rwmutex", "procarray", "readview"} {
+	for _, name := range []string{"rwmutex", "sharded", "procarray", "readview"} {
 		v, err := Find(name)
 		if err != nil {
 			t.Fatal(err)
@@ -118,6 +118,59 @@ func TestIdleManagerDropsTheCopiesOfOwners(t *testing.T) {
 			if owned := run(owners); owned > plain+40_000 { // half a copy
 				t.Errorf("%s keeps %.0f bytes after %d snapshots, and %.0f without any", name, owned, owners, plain)
 			}
+		}
+	}
+}
+
+// Each owner of a burst has a large copy of the active set of its own. Long transactions stay open, and the first of
+// them has the oldest snapshot. No later call takes a snapshot with an owner, or asks for a horizon.
+//
+//ci:skip race -- It measures the heap of one goroutine.
+func TestAnyLaterWorkloadFreesFinishedOwners(t *testing.T) {
+	const long, burst, calm = 1500, 100, 3000
+	workloads := map[string]func(fullManager, core.Session){
+		"commits":     func(m fullManager, _ core.Session) { must(m.Commit(m.Begin())) },
+		"autocommits": func(m fullManager, _ core.Session) { m.AllocateCommitted() },
+		"aborts":      func(m fullManager, _ core.Session) { must(m.Rollback(m.Begin())) },
+		"groups":      func(m fullManager, _ core.Session) { must(m.CommitGroup(m.Begin(), m.Begin())) },
+		"sessions": func(_ fullManager, s core.Session) {
+			_, err := s.Begin()
+			must(err)
+			must(s.Commit())
+		},
+	}
+	for _, name := range []string{"rwmutex", "sharded", "procarray", "readview"} {
+		v, err := Find(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for workload, step := range workloads {
+			m := v.New().(fullManager)
+			m.Snapshot(m.Begin())
+			open := collect(long, func() core.Xid { m.AllocateCommitted(); return m.Begin() })
+			for range calm {
+				m.AllocateCommitted()
+			}
+			var first weak.Pointer[byte]
+			for i, x := range open[:burst] {
+				must(m.Commit(x))
+				open[i] = m.Begin()
+				if view, _, _, _, _ := m.Snapshot(open[i]).Parts(); i == 0 {
+					first = weak.Make((*byte)(reflect.ValueOf(view).UnsafePointer()))
+				}
+			}
+			for _, x := range arrange(open[:burst], descending) {
+				must(m.Commit(x))
+			}
+			s := core.Open(m)
+			for range calm {
+				step(m, s)
+			}
+			runtime.GC()
+			if first.Value() != nil {
+				t.Errorf("%s keeps a finished transaction's snapshot through %d %s", name, calm, workload)
+			}
+			s.Close()
 		}
 	}
 }

@@ -202,6 +202,9 @@ func (a *Aborts) lose(w word, at uint64) {
 	a.lost = loss{max(a.lost.at, at), max(a.lost.xid, a.class.max(w))}
 }
 
+// LostSince reports whether an Xid that was forgotten after the instant at has left.
+func (a *Aborts) LostSince(at uint64) bool { return at < a.lost.at }
+
 // Pinned reports whether prunes skip some Xid until [Aborts.Unpin] names it.
 func (a *Aborts) Pinned() bool { return !a.pinned.empty() }
 

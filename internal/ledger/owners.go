@@ -17,6 +17,7 @@ type Owners[S any] struct {
 	list []Owned[S]
 	head int        // the entries before it are free, and cleared
 	seen []core.Xid // a hash set of the owners in list but the last, with linear probing; at most half full
+	age  int        // the finishes that Aged has counted since the last Sweep
 }
 
 // An Owned is the first snapshot of a transaction.
@@ -69,7 +70,7 @@ func (o *Owners[S]) Sweep(active func(core.Xid) bool) {
 		}
 	}
 	clear(o.list[n:])
-	o.list, o.head = o.list[:n], 0
+	o.list, o.head, o.age = o.list[:n], 0, 0
 	size := 2 << bits.Len(uint(n+n/2))
 	if size > cap(o.seen) || Oversized(size, cap(o.seen)) {
 		// The extra room keeps the arrays of different processors on separate cache lines.
@@ -82,8 +83,22 @@ func (o *Owners[S]) Sweep(active func(core.Xid) bool) {
 	}
 }
 
-// Crowded reports whether a Sweep is due after a finish, because so few transactions are open that most entries are free.
-func (o *Owners[S]) Crowded(open int) bool { return len(o.list) > 2*open }
+// Due follows each finish, and reports whether to Sweep. That is so if so few transactions are open that most entries
+// are free, or if the entries have aged.
+func (o *Owners[S]) Due(open int) bool { return len(o.list) > 2*open || o.Aged(1) }
+
+// Aged counts finishes, and reports whether enough have happened since the last Sweep to pay for the next. That frees
+// the entries of a burst even beside many open transactions, or behind the entry of a long one.
+func (o *Owners[S]) Aged(finishes int) bool {
+	if len(o.list) == 0 {
+		return false
+	}
+	o.age += finishes
+	return o.age > TrimEvery+finishesPerEntry*len(o.list)
+}
+
+// finishesPerEntry is how many finishes share the cost of sweeping one entry.
+const finishesPerEntry = 16
 
 // Oldest returns the oldest entry that is not free, or nil. The result is valid until the next call of a method.
 func (o *Owners[S]) Oldest(active func(core.Xid) bool) *Owned[S] {

@@ -28,7 +28,7 @@ const (
 	SlabViews       = 16   // views that a session of sharded allocates at once
 	Borrows         = 1024 // snapshots after which a session of sharded takes over its processor's cache
 	SnapshotHints   = 64   // places where plain snapshots of sharded note their instant; a power of two
-	TrimEvery       = 256  // one xid in so many lets sharded free the snapshots of finished transactions
+	TrimEvery       = 256  // one finish in so many may free the snapshots of finished transactions
 	MostGuardShards = 1024 // guard shards of sharded, which has one for each CPU and at least two
 
 	CopyWindow   = 64 // the newest Xids, which a contract.Copy keeps as a bitmap; at most 64

@@ -82,6 +82,9 @@ func (m *Manager) advance(x core.Xid, csn uint64) {
 	m.dbMutex.Lock()
 	m.announced.Store(maxCSN) // I5
 	floor := min(maxCSN, m.snapshots.Read().guards.Since(), m.book.OwnedSince())
+	if owners := &m.snapshots.Write().owners; owners.Aged(int(m.step) + 1) {
+		owners.Sweep(m.isActive)
+	}
 	m.dbMutex.Unlock()
 	m.lost.Write().firstSnapshot = m.first.Load() // I6: a snapshot that this misses sees the announcement
 

@@ -117,7 +117,7 @@ func (m *Manager) erase(f *contract.Finish) (uint64, error) {
 		i, _ = m.locate(sub)
 		remove(ids, i)
 	}
-	if owners := m.owners.Write(); owners.Crowded(len(*ids)) {
+	if owners := m.owners.Write(); owners.Due(len(*ids)) {
 		owners.Sweep(m.isActive)
 	}
 	if ledger.Oversized(len(*ids), cap(*ids)) {

@@ -61,7 +61,6 @@ type state struct {
 	untidy   bool          // owners has more than one entry, or one with a copy of the active set
 	answered core.Xid      // the largest horizon that was ever answered
 	pruned   uint64        // the instant of the last PruneAborted
-	forgot   uint64        // the instant when something was last forgotten
 	deferred ledger.Prunes // those that wait for older guards
 }
 
@@ -113,6 +112,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 	m.mu.Lock()
 	s := m.state.Write()
 	x := m.allocate(s)
+	s.trimOwners()
 	s.now++
 	m.mu.Unlock()
 	return x

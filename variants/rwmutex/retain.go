@@ -101,8 +101,8 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 }
 
 // RetainSnapshot implements [core.Retainer]. It succeeds in O(log guards) if a snapshot at least as old as s is
-// protected. Otherwise it fails exactly if a returned horizon has passed s, or an xid was pruned since s was taken.
-// It then also scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
+// protected. Otherwise it fails exactly if a returned horizon has passed s, or an xid was pruned after s and before
+// every protected snapshot. It then also scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -111,10 +111,17 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	case g == nil:
 		return core.Guard{}, core.ErrForeign
 	case s.protectedSince() <= g.At: // nothing has passed it (I5, I6)
-	case s.forgot > g.At || s.passed(g):
+	case s.lostSince(g.At) || s.passed(g):
 		return core.Guard{}, core.ErrTooOld
 	}
 	return s.register(g, snap), nil
+}
+
+// lostSince reports whether an Xid was pruned after the instant at, and no protected snapshot keeps it in aborts (I6).
+// It needs the lock for writing.
+func (s *state) lostSince(at uint64) bool {
+	s.aborts.Drop(s.protectedSince()) // what was kept for a transaction that has finished
+	return s.aborts.LostSince(at)
 }
 
 // passed reports whether a horizon that was answered is above something that g
@@ -217,9 +224,5 @@ func (s *state) forget(prunes []ledger.Prune) int {
 	s.now++
 	since := s.protectedSince()
 	s.aborts.Drop(since) // what was kept for a transaction that has finished
-	n := s.aborts.Forget(prunes, s.now, &s.pins, since < s.now)
-	if n > 0 {
-		s.forgot = s.now
-	}
-	return n
+	return s.aborts.Forget(prunes, s.now, &s.pins, since < s.now)
 }

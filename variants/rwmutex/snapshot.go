@@ -38,7 +38,7 @@ func (s *state) trimOwners() {
 }
 
 func (s *state) sweepOwners() {
-	if s.owners.Crowded(s.active.Len()) {
+	if s.owners.Due(s.active.Len()) {
 		s.owners.Sweep(s.active.Has)
 		s.untidy = s.owners.Len() > 0
 	}

@@ -33,6 +33,7 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 		s.moveBase(x + m.stride())
 		s.mu.Unlock()
 		m.waiters.Wake(x)
+		m.afterFinish(x)
 		return nil
 	}
 	s.advance()
@@ -45,6 +46,7 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 	m.check(s)
 	s.mu.Unlock()
 	m.waiters.Wake(x)
+	m.afterFinish(x)
 	return nil
 }
 
@@ -59,10 +61,12 @@ func (m *Manager) Rollback(x core.Xid) error {
 			if err == nil {
 				m.waiters.Wake(x)
 			}
+			m.afterFinish(x)
 			return err
 		}
 		s.mu.Unlock()
 		if m.ssi.Rollback((*host)(m), x) {
+			m.afterFinish(x)
 			return nil
 		}
 		// Somebody else has finished x, or it is being registered: then the
@@ -115,6 +119,9 @@ func (m *Manager) refusal(op string, s *shard, x core.Xid) error {
 // contains a member of the group.
 func (m *Manager) CommitGroup(xs ...core.Xid) error {
 	_, err := m.commit("group commit", core.None, xs)
+	for _, x := range xs {
+		m.afterFinish(x)
+	}
 	return err
 }
 

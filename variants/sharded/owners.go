@@ -1,9 +1,6 @@
 package sharded
 
-import (
-	"xidlab/core"
-	"xidlab/internal/ledger"
-)
+import "xidlab/core"
 
 // ownedSnapshot is Snapshot for a transaction. It enters the snapshot into the owners of the caller's guard shard, so
 // the argument at [guardShard] holds for it as for a guard. The transaction's commit need not find that entry, which
@@ -14,48 +11,17 @@ func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid) {
 	if _, owner, _, _, _ := snap.Parts(); owner != core.None {
 		h, owners := m.hiddenFrom(snap), &home.records.Write().owners
 		owners.Add(owner, h.at, h, h.has)
-		if crowded(owners, h) && m.trimFrom.Load() == uint64(noXid) {
+		if crowded(owners, h) && m.trimFrom.Load() == never {
 			m.trimFrom.Store(0)
 		}
 	}
 	home.mu.Unlock()
-	if self%ledger.TrimEvery == 0 {
-		m.trimOwners(self)
-	}
 }
 
 // has reports whether x, which is not None, was unfinished for the snapshot.
 func (h hidden) has(x core.Xid) bool { return x >= h.rest || h.view != nil && h.view.next(x) == x }
 
 func (m *Manager) isActive(x core.Xid) bool { return m.Status(x) == core.Active }
-
-// crowded reports whether owners, whose entries are about as large as h, keeps too much memory for an idle manager.
-func crowded(owners *ledger.Owners[hidden], h hidden) bool {
-	return owners.Len() > ledger.MaxSpares || owners.Len() > 0 && h.view != nil && h.view.backlog.large()
-}
-
-// trimOwners frees the entries of a burst in every guard shard, even if no horizon follows it. A pass reads every
-// entry, so the next one waits for half as many xids.
-func (m *Manager) trimOwners(x core.Xid) {
-	if from := m.trimFrom.Load(); uint64(x) < from || x >= m.bound() || !m.trimFrom.CompareAndSwap(from, uint64(noXid)) {
-		return
-	}
-	left := 0
-	for k := range m.guards {
-		home := &m.guards[k]
-		home.mu.Lock()
-		if owners := &home.records.Write().owners; owners.Len() > 0 {
-			var snap core.Snapshot
-			m.capture(&snap, core.None) // under the lock, so that it is newer than every entry
-			owners.Sweep(m.hiddenFrom(&snap).has)
-			left += owners.Len()
-		}
-		home.mu.Unlock()
-	}
-	if left > 0 {
-		m.trimFrom.Store(uint64(x) + uint64(left/2))
-	}
-}
 
 // oldestOwned returns the oldest snapshot of an active transaction in home. It needs the lock of home, and no shard's.
 func (m *Manager) oldestOwned(home *guardShard) (oldest hidden) {

@@ -72,6 +72,21 @@ func (m *Manager) drop(protected hidden) {
 	}
 }
 
+// lostSince reports whether an Xid was pruned after the instant at, and before the oldest protected snapshot. Otherwise
+// the shards still have every such Xid (I11). It needs horizon, and no shard's lock.
+func (m *Manager) lostSince(at uint64, protected hidden) (lost bool) {
+	if m.claims.Read().forgot <= at {
+		return false
+	}
+	m.lock()
+	defer m.unlock()
+	m.drop(protected) // what was kept for a transaction that has finished
+	for k := range m.shards {
+		lost = lost || m.shards[k].fates.Read().aborts.LostSince(at)
+	}
+	return lost
+}
+
 // await establishes I9. It needs lockGuards.
 func (m *Manager) await() {
 	c, first := m.claims.Read(), uint64(0)

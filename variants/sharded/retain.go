@@ -43,7 +43,7 @@ type record struct {
 	seated bool        // the guard is part of a session, so it never becomes a spare
 
 	hidden hidden
-	token  atomic.Uint64 // advances at each release; Live reads it without the lock
+	token  uint64 // advances at each release
 
 	_ [64]byte // keeps the guards of two processors on separate cache lines
 }
@@ -115,8 +115,8 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 }
 
 // RetainSnapshot implements [core.Retainer]. It succeeds in O(processors + log guards) if a snapshot at least as old
-// as s is protected. Otherwise it fails exactly if a returned horizon has passed s, or an xid was pruned since s was
-// taken. It then also scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
+// as s is protected. Otherwise it fails exactly if a returned horizon has passed s, or an xid was pruned after s and
+// before every protected snapshot. It then also scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	h := m.hiddenFrom(&s)
 	if !h.exists() {
@@ -124,8 +124,8 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	}
 	m.horizon.Lock() // until the guard is registered, so that no horizon or prune passes it in between
 	defer m.horizon.Unlock()
-	protected := m.scanGuards().covers(h) // I11: that snapshot may end now, but dropping its aborts needs horizon
-	if !protected && (m.claims.Read().forgot > h.at || m.passed(h)) {
+	oldest := m.scanGuards() // I11: that snapshot may end now, but dropping its aborts needs horizon
+	if !oldest.covers(h) && (m.lostSince(h.at, oldest) || m.passed(h)) {
 		return core.Guard{}, core.ErrTooOld
 	}
 	g, home := core.Guard{Snapshot: s}, m.enter()
@@ -147,7 +147,7 @@ func (m *Manager) register(home *guardShard, h hidden) *guard {
 }
 
 // set makes result a handle of g. It needs the lock of the guard's shard.
-func (g *guard) set(result *core.Guard) { core.SetGuard(result, g, g.State.token.Load()) }
+func (g *guard) set(result *core.Guard) { core.SetGuard(result, g, g.State.token) }
 
 // Release implements [core.Holder]. It takes O(1) under the lock of one guard shard, unless a prune waits for g.
 func (g *guard) Release(token uint64) bool {
@@ -155,14 +155,18 @@ func (g *guard) Release(token uint64) bool {
 	return g.endAndUnlock(token)
 }
 
-// Live implements [core.LiveHolder] without a lock.
-func (g *guard) Live(token uint64) bool { return g.State.token.Load() == token }
+// Live implements [core.LiveHolder] under the lock of the guard's shard, which other processors rarely take.
+func (g *guard) Live(token uint64) bool {
+	g.State.home.mu.Lock()
+	defer g.State.home.mu.Unlock()
+	return token == g.State.token
+}
 
 // endAndUnlock is Release for a caller that has locked the guard's shard.
 func (g *guard) endAndUnlock(token uint64) bool {
 	m, home, entry := g.State.m, g.State.home, (*ledger.Guard[record])(g)
 	r := home.records.Write()
-	if !g.Live(token) {
+	if token != g.State.token {
 		home.mu.Unlock()
 		return false
 	}
@@ -176,7 +180,7 @@ func (g *guard) endAndUnlock(token uint64) bool {
 	home.mu.Unlock()
 	m.lockGuards()
 	defer m.unlockGuards()
-	if r = home.records.Write(); !g.Live(token) {
+	if r = home.records.Write(); token != g.State.token {
 		return false
 	}
 	r.live.Remove(entry)
@@ -188,7 +192,7 @@ func (g *guard) endAndUnlock(token uint64) bool {
 // recycle ends g, which has left the live guards of r.
 func (g *guard) recycle(r *records) {
 	g.State.hidden.view = nil
-	atomic.StorePlain(&g.State.token, g.State.token.Load()+1) // visible before the unlock lets a horizon or a prune pass g
+	g.State.token++
 	if !g.State.seated {
 		r.spares.Put((*ledger.Guard[record])(g))
 	}

@@ -36,7 +36,12 @@ func (m *Manager) WouldBeDangerous(x core.Xid, writes core.Writes) bool {
 // check of every key that x read or wrote, which holds the locks of those keys (see
 // [ssi.Tracker]).
 func (m *Manager) CommitSerializable(x core.Xid, writes core.Writes, subs ...core.Xid) error {
-	return m.ssi.Commit((*host)(m), x, writes, subs)
+	err := m.ssi.Commit((*host)(m), x, writes, subs)
+	m.afterFinish(x)
+	for _, sub := range subs {
+		m.afterFinish(sub)
+	}
+	return err
 }
 
 // registered is why op does not finish x.

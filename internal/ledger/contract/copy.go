@@ -58,6 +58,9 @@ func (p *Copier) Copy(b *Book, active []core.Xid, xmax core.Xid, order Order) *C
 	}
 	if p.list == nil || !equal(p.list.xids, active[:n]) {
 		p.list = newList(b, active[:n], order)
+		if n > ledger.SmallBuffer { // one copy keeps the lists of its whole slab alive
+			p.slab, p.used = make([]Copy, 1), 0
+		}
 	} else if c := &p.slab[p.used-1]; c.at == b.Now() && c.xmax == xmax {
 		return c
 	}
