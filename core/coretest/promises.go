@@ -523,6 +523,23 @@ var promises = []check{
 		t.prune(t.m.PeekNext(), 1)
 		t.is(a, core.Committed)
 	}},
+	{"a prune of old aborts leaves those from its bound on", prunes, func(t *trial) {
+		var xs []core.Xid
+		for range 12 {
+			xs = append(xs, t.begin())
+			t.rollback(xs[len(xs)-1])
+		}
+		xs = core.NewXidSet(xs...)
+		for i := 2; i < len(xs); i += 2 {
+			for range 16 { // a manager may compact its log meanwhile
+				t.commit(t.begin())
+			}
+			t.forget()
+			t.prune(xs[i], 2)
+			t.is(xs[i-1], core.Committed)
+			t.is(xs[i], core.Aborted)
+		}
+	}},
 	{"RetainSnapshot rejects a snapshot if an aborted xid has been pruned since the snapshot was taken", prunes | retains, func(t *trial) {
 		a := t.begin()
 		t.rollback(a)

@@ -159,7 +159,7 @@ type lockedView struct {
 
 func (v *lockedView) Lookup(x core.Xid, at uint64) (bool, error) {
 	defer v.m.hold()()
-	return v.s.Lookup(x)
+	return v.s.WithOwner(core.None).Lookup(x) // x may be an owner that WithOwner has replaced
 }
 
 func (v *lockedView) RolledBack(x core.Xid, at uint64) (bool, error) {
