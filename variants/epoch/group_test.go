@@ -275,7 +275,7 @@ func TestGivenBack(t *testing.T) {
 		_, c, w := m.log.Load(x)
 		w = m.words.Resolve(c, w)
 		place.Store(nil)
-		if outcome.State() != status.Aborted || w.State() != status.InProgress || w.CSN() <= bound {
+		if outcome.State() != status.Aborted || w.State() != status.Finishing || w.CSN() <= bound {
 			t.Fatalf("refusal %d: %d with bound %d, after %d", i, w.State(), w.CSN(), bound)
 		}
 		bound = w.CSN()
