@@ -49,7 +49,7 @@ type node struct {
 // A move is an operation taking effect, or the next phase of one.
 type move struct {
 	op    int
-	alone bool     // nothing else runs; it matters to horizons
+	alone bool     // nothing else runs; it matters to horizons and to Err
 	lost  core.Xid // instead: op, an AllocateCommitted, begins this one, to lose it
 }
 
@@ -227,7 +227,7 @@ func (j *judge) mayAllocate(n *node, op int) bool {
 // move returns where a move leads from n, nil if the answer would have been
 // another.
 func (j *judge) move(n *node, mv move) *node {
-	mv.alone = mv.alone && j.steps[mv.op].Op.IsHorizon()
+	mv.alone = mv.alone && (j.steps[mv.op].Op.IsHorizon() || j.steps[mv.op].Op == follow.Err)
 	if to, ok := n.next[mv]; ok {
 		return to
 	}

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 
@@ -16,6 +17,7 @@ type specimen struct {
 	traits
 	maxOpen     int
 	unscheduled string // see sched.Unscheduled
+	open        func() core.Manager
 }
 
 // examineNew opens and closes a manager. The process must be controlled.
@@ -32,7 +34,7 @@ func examineNew(open func() core.Manager) (s specimen, err error) {
 	sched.Reset()
 	m := open()
 	defer closeManager(m)
-	return specimen{traitsOf(m), core.MaxOpen(m), sched.Unscheduled(m)}, nil
+	return specimen{traitsOf(m), core.MaxOpen(m), sched.Unscheduled(m), open}, nil
 }
 
 // closeManager reports whether Close has returned. As in [lifecycle.Close], it need not.
@@ -49,9 +51,31 @@ func (m specimen) lacks(s *script) []string {
 			lacks = []string{format.PlainCalls}
 		}
 	}
+	if len(lacks) == 0 && s.calls(follow.Err) && m.lacksLiveHolder() {
+		lacks = []string{"core.LiveHolder"}
+	}
 	if s.mostOpen() > m.maxOpen || m.SessionsOnly && s.exceedsSlots(m.maxOpen) {
 		lacks = append(lacks, fmt.Sprintf("room for more than %d open transactions", m.maxOpen))
 	}
+	return lacks
+}
+
+func (s *script) calls(op follow.Op) bool {
+	return slices.ContainsFunc(slices.Concat(s.setup, slices.Concat(s.threads...), s.end), func(st step) bool { return st.Op == op })
+}
+
+// lacksLiveHolder asks a guard, because no type of the manager tells. If that fails, the search will show why.
+func (m specimen) lacksLiveHolder() (lacks bool) {
+	sched.Reset()
+	sched.Sequential(func() {
+		manager := m.open()
+		g := manager.(core.Retainer).Retain(core.None)
+		lacks = errors.Is(g.Err(), errors.ErrUnsupported)
+		g.Release()
+		if closer := lifecycle.Closer(manager); closer != nil {
+			closer()
+		}
+	})
 	return lacks
 }
 

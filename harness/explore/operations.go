@@ -55,6 +55,7 @@ var operations = [follow.Ops]operation{
 	follow.GuardCSNs:            {"", 0, listsGuards},
 	follow.Wait:                 {"kx", 0, waits},
 	follow.Cancel:               {"k", 0, waits},
+	follow.Err:                  {"g", 0, retains},
 }
 
 // takes returns the sort of argument i.

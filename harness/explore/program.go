@@ -30,7 +30,7 @@ import (
 //	Begin  AllocateCommitted  Commit(x)  Rollback(x)  CommitGroup(x, y, ...)
 //	Snapshot  Snapshot(x)  WithOwner(s, x)  Includes(s, x)  Scan(s, x)  InProgress(s)
 //	Status(x)  OldestActive  PeekNext
-//	Retain  Retain(x)  RetainSnapshot(s)  Release(g)  OldestRequired
+//	Retain  Retain(x)  RetainSnapshot(s)  Release(g)  Err(g)  OldestRequired
 //	Pin(x)  Unpin(x)  PinCount(x)  OldestPinned
 //	PruneAborted  PruneAborted(x)  ObserveCommitted(x)
 //	CheckpointExcluded  CheckpointProjection

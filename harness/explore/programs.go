@@ -8,7 +8,7 @@ import (
 
 // Programs lists the programs that every variant is checked with. Each is small
 // and looks for one bug.
-var Programs = slices.Concat(plainPrograms, ownerPrograms, sharePrograms, serialPrograms, sessionPrograms,
+var Programs = slices.Concat(plainPrograms, ownerPrograms, sharePrograms, endedPrograms, serialPrograms, sessionPrograms,
 	sessionsOnlyPrograms, csnPrograms, waitPrograms)
 
 // plainPrograms have no serializable transactions.

@@ -43,3 +43,15 @@ var sharePrograms = []Program{
 	{Name: "share-owned-raced", Text: "x=Begin y=Begin Rollback(x) s=Snapshot; Snapshot(y) || Commit(y) PruneAborted RetainSnapshot(s)",
 		About: "a snapshot that races with the commit of its owner vouches for a pruned one"},
 }
+
+// endedPrograms check that Err reports the end of a guard before its protection ends, and never for a live guard.
+var endedPrograms = []Program{
+	{Name: "ended-horizon", Text: "g=Retain x=Begin Commit(x); Release(g) || OldestRequired Err(g); Err(g)",
+		About: "the horizon passes a guard that still counts as live"},
+	{Name: "ended-prune", Text: "x=Begin Rollback(x) g=Retain PruneAborted; Release(g) || Status(x) Err(g)",
+		About: "a Release runs the deferred prune while its guard still counts as live"},
+	{Name: "ended-reused", Text: "g=Retain; Release(g) h=Retain || Err(g); Err(g) Err(h)",
+		About: "a released guard counts as live, because the next guard has taken its memory"},
+	{Name: "ended-shared", Text: "g=Retain; h=RetainSnapshot(g) Release(g) || Err(g); Err(g) Err(h)",
+		About: "the end of a guard is also reported for the guard that shares its snapshot"},
+}

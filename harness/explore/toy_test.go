@@ -192,6 +192,7 @@ type held struct {
 }
 
 func (h *held) Release(uint64) bool { defer h.m.hold()(); return h.g.Release() }
+func (h *held) Live(uint64) bool    { defer h.m.hold()(); return h.g.Err() == nil }
 
 func (m *toy) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	defer m.hold()()

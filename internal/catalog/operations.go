@@ -1,6 +1,10 @@
 package catalog
 
-import "xidlab/core"
+import (
+	"errors"
+
+	"xidlab/core"
+)
 
 // An Operation is a function or method of package core. Its Prepare runs alone, and returns
 // the call whose steps are counted.
@@ -49,6 +53,7 @@ var Operations = []Operation{
 	{"Status", Always, with(some, func(f *Fixture, x core.Xid) { f.Status(x) })},
 	{"OldestActive", Always, direct(func(f *Fixture) { f.OldestActive() })},
 	{"PeekNext", Always, direct(func(f *Fixture) { f.PeekNext() })},
+	{"Wait", Has[core.Waiter], with(active, waitImpatiently)},
 
 	{"Snapshot", Always, with(some, func(f *Fixture, x core.Xid) { f.Snapshot(x) })},
 	{"Lookup", Always, func(f *Fixture) func() {
@@ -85,6 +90,11 @@ var Operations = []Operation{
 		oldest := f.Guards[0]
 		f.Guards = f.Guards[1:]
 		return func() { oldest.Release() }
+	}},
+	{"Err", Has[core.Retainer], func(f *Fixture) func() {
+		g := f.Retain(core.None)
+		f.Guards = append(f.Guards, g)
+		return func() { f.Allow(errors.ErrUnsupported, g.Err()) }
 	}},
 	{"OldestRequired", Has[core.Retainer], direct(func(f *Fixture) { f.OldestRequired() })},
 	{"OldestCSN", hasCSNs, direct(func(f *Fixture) { core.SequencerOf(f.Manager).OldestCSN() })},

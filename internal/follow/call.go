@@ -50,6 +50,7 @@ const (
 	GuardCSNs
 	Wait
 	Cancel
+	Err
 
 	Ops // the number of operations
 )
@@ -65,7 +66,7 @@ var opNames = [Ops]string{
 	Delete: "Delete", BeginSerializable: "BeginSerializable", RecordRead: "RecordRead",
 	RecordCollectionRead: "RecordCollectionRead", RecordVaultRead: "RecordVaultRead",
 	WouldBeDangerous: "WouldBeDangerous", CommitSerializable: "CommitSerializable", CommitCSN: "CommitCSN",
-	OldestCSN: "OldestCSN", GuardCSNs: "GuardCSNs", Wait: "Wait", Cancel: "Cancel",
+	OldestCSN: "OldestCSN", GuardCSNs: "GuardCSNs", Wait: "Wait", Cancel: "Cancel", Err: "Err",
 }
 
 func (o Op) String() string { return opNames[o] }

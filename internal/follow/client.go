@@ -77,6 +77,8 @@ func (k *Client) Do(c *Call, a *Answer) {
 		k.Guards[c.Dst] = g // after an error, its Release must report false
 	case Release:
 		a.Yes = k.Guards[c.Of].Release()
+	case Err:
+		a.Refuse(k.Guards[c.Of].Err())
 	case OldestRequired:
 		if only, ok := core.AsSessionsOnly(m); ok {
 			a.X, a.Yes = only.Design.Horizon(), true

@@ -172,6 +172,8 @@ func (f *Follower) apply(c *Call, a *Answer, p Phase, alone bool) bool {
 		return f.retainSnapshot(c, a)
 	case Release:
 		return f.sameTruth(a, f.Guards[c.Of].Release())
+	case Err: // During a Release, the guard may seem to have ended already.
+		return !alone && a.is(TooOld) || f.same(a, f.Guards[c.Of].Err())
 	case Includes, Scan:
 		return f.lookup(f.Snaps[c.Of], x, a)
 	case InProgress:

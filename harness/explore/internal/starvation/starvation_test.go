@@ -30,6 +30,7 @@ func TestOperationsAreComplete(t *testing.T) {
 		"IsActive", "IsAborted", "IsPinned", "Vacuum", // at most two calls of Status or PinCount
 		"Horizon", "Close", // of a SessionManager, which has no plain calls to check
 		"RolledBack", "VisiblePrefix", // called by Visible and VisibleBatch
+		"Live", // Err calls it.
 	}
 	for _, op := range catalog.Operations {
 		listed = append(listed, op.Name)
