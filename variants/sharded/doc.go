@@ -23,6 +23,8 @@
 //   - I11: an Xid that aborted after a protected snapshot stays in aborts while that is protected. One that was
 //     pruned after the snapshot also stays, marked with the instant of the prune.
 //   - I12: only one session uses a cache at a time. It has taken the cache's lease from the pool, or is its holder.
+//   - I13: an active Xid that is registered as serializable, or has a waiter, is at most its shard's carefulUpTo. So is
+//     every Xid from the return of scheduleTrim until that trim.
 //
 // # Trade-offs
 //

@@ -24,17 +24,16 @@ func (m *Manager) Commit(x core.Xid) error { return m.commitOne(x, core.None) }
 func (m *Manager) commitOne(x, allocated core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
-	if f := s.fates.Read(); f.registered.Len() > 0 && f.registered.Has(x) { // isRegistered, without a call
-		s.mu.Unlock()
-		return registered("commit", x)
-	}
+	careful := x <= s.fates.Read().carefulUpTo // I13
 	// Reading the bound before the lock makes txn with two threads up to 1.8 times as slow on an AMD EPYC.
-	if s.isNext(x) && (x < allocated || x < m.bound()) {
+	if !careful && s.isNext(x) && (x < allocated || x < m.bound()) {
 		s.moveBase(x + m.stride())
 		s.mu.Unlock()
-		m.waiters.Wake(x)
-		m.afterFinish(x)
 		return nil
+	}
+	if careful && s.fates.Read().isRegistered(x) {
+		s.mu.Unlock()
+		return registered("commit", x)
 	}
 	s.advance()
 	ok := m.take(s, x, allocated)
@@ -44,10 +43,22 @@ func (m *Manager) commitOne(x, allocated core.Xid) error {
 		return m.refusal("commit", s, x)
 	}
 	m.check(s)
+	if careful {
+		m.unlockCarefully(s, x)
+		return nil
+	}
+	s.mu.Unlock()
+	return nil
+}
+
+// unlockCarefully unlocks s, in which x has just finished, and does what the fast paths leave out (I13).
+func (m *Manager) unlockCarefully(s *shard, x core.Xid) {
+	if f := s.fates.Write(); f.carefulUpTo == noXid && m.trimFrom.Load() == never {
+		f.carefulUpTo = m.bound() - 1 // Every Xid that is registered or awaited has been allocated.
+	}
 	s.mu.Unlock()
 	m.waiters.Wake(x)
 	m.afterFinish(x)
-	return nil
 }
 
 // Rollback implements [core.Manager] in O(log n) amortised.
@@ -55,13 +66,14 @@ func (m *Manager) Rollback(x core.Xid) error {
 	s := m.shard(x)
 	for {
 		s.mu.Lock()
-		if !s.fates.Read().isRegistered(x) {
+		careful := x <= s.fates.Read().carefulUpTo // I13
+		if !careful || !s.fates.Read().isRegistered(x) {
 			err := m.rollback(s, x)
-			s.mu.Unlock() // a defer in a loop would allocate
-			if err == nil {
-				m.waiters.Wake(x)
+			if careful && err == nil {
+				m.unlockCarefully(s, x)
+				return nil
 			}
-			m.afterFinish(x)
+			s.mu.Unlock() // a defer in a loop would allocate
 			return err
 		}
 		s.mu.Unlock()

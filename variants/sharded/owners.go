@@ -12,7 +12,7 @@ func (m *Manager) ownedSnapshot(snap *core.Snapshot, self core.Xid) {
 		h, owners := m.hiddenFrom(snap), &home.records.Write().owners
 		owners.Add(owner, h.at, h, h.has)
 		if crowded(owners, h) && m.trimFrom.Load() == never {
-			m.trimFrom.Store(0)
+			m.scheduleTrim(0)
 		}
 	}
 	home.mu.Unlock()

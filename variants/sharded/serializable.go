@@ -70,6 +70,7 @@ func (m *Manager) enlist(x core.Xid) error {
 		return core.FinishError("begin serializable", x, is)
 	}
 	s.fates.Write().registered.Insert(x)
+	s.fates.Write().needCare(x)
 	return nil
 }
 

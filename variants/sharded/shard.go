@@ -41,7 +41,16 @@ type fates struct {
 	aborts     ledger.Aborts
 	registered ledger.Ascending // as serializable: only the tracker finishes them
 
+	// carefulUpTo is the one word that a commit or abort tests for all its rare duties (I13). A test for each duty would
+	// make the workload txn take 1.1 times as long on an AMD EPYC.
+	carefulUpTo core.Xid
+
 	_ [line]byte
+}
+
+// needCare keeps x, and the smaller Xids of the shard, off the fast paths (I13).
+func (f *fates) needCare(x core.Xid) {
+	f.carefulUpTo = max(f.carefulUpTo, x)
 }
 
 // isRegistered reports whether x is registered as serializable.

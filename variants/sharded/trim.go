@@ -15,6 +15,18 @@ func crowded(owners *ledger.Owners[hidden], h hidden) bool {
 	return owners.Len() > ledger.MaxSpares || h.view != nil && owners.Len()*h.view.backlog.size() > ledger.SmallBuffer
 }
 
+// scheduleTrim makes a trim due from an instant on, and makes every finish look for it (I13). The caller holds no
+// shard's lock.
+func (m *Manager) scheduleTrim(from uint64) {
+	m.trimFrom.Store(from) // first, or a finish would lower carefulUpTo again
+	for k := range m.shards {
+		s := &m.shards[k]
+		s.mu.Lock()
+		s.fates.Write().needCare(noXid)
+		s.mu.Unlock()
+	}
+}
+
 // afterFinish frees the snapshots of finished transactions, even if no horizon or snapshot follows them. It costs one
 // load unless a guard shard is crowded. The caller holds no lock of m (I7).
 func (m *Manager) afterFinish(x core.Xid) {
@@ -67,6 +79,6 @@ func (m *Manager) trimOwners() {
 		home.mu.Unlock()
 	}
 	if left > 0 {
-		m.trimFrom.Store(m.hiddenFrom(&snap).at + uint64(left))
+		m.scheduleTrim(m.hiddenFrom(&snap).at + uint64(left))
 	}
 }

@@ -6,8 +6,7 @@ import (
 	"xidlab/core"
 )
 
-// Wait implements [core.Waiter]. It holds no lock while it sleeps. Each commit and abort looks for waiters, which costs
-// one load until the first of them has slept.
+// Wait implements [core.Waiter]. It holds no lock while it sleeps.
 func (m *Manager) Wait(ctx context.Context, x core.Xid) error {
 	return m.waiters.Wait(ctx, (*watcher)(m), x)
 }
@@ -16,4 +15,13 @@ func (m *Manager) Wait(ctx context.Context, x core.Xid) error {
 type watcher Manager
 
 func (w *watcher) Status(x core.Xid) core.Status { return (*Manager)(w).Status(x) }
-func (w *watcher) Watch(x core.Xid) bool         { return w.Status(x) == core.Active }
+
+// Watch keeps x off the fast paths, which wake nobody (I13).
+func (w *watcher) Watch(x core.Xid) bool {
+	m := (*Manager)(w)
+	s := m.shard(x)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.fates.Write().needCare(x)
+	return m.status(s, x) == core.Active
+}
