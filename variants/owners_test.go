@@ -128,6 +128,12 @@ func TestIdleManagerDropsTheCopiesOfOwners(t *testing.T) {
 //ci:skip race -- It measures the heap of one goroutine.
 func TestAnyLaterWorkloadFreesFinishedOwners(t *testing.T) {
 	const long, burst, calm = 1500, 100, 3000
+	register := func(m fullManager) core.Xid {
+		x := m.Begin()
+		_, err := m.(core.Serializer).BeginSerializable(x)
+		must(err)
+		return x
+	}
 	workloads := map[string]func(fullManager, core.Session){
 		"commits":     func(m fullManager, _ core.Session) { must(m.Commit(m.Begin())) },
 		"autocommits": func(m fullManager, _ core.Session) { m.AllocateCommitted() },
@@ -138,6 +144,10 @@ func TestAnyLaterWorkloadFreesFinishedOwners(t *testing.T) {
 			must(err)
 			must(s.Commit())
 		},
+		"serializable commits": func(m fullManager, _ core.Session) {
+			must(m.(core.Serializer).CommitSerializable(register(m), core.Writes{}))
+		},
+		"serializable aborts": func(m fullManager, _ core.Session) { must(m.Rollback(register(m))) },
 	}
 	for _, name := range []string{"rwmutex", "sharded", "procarray", "readview"} {
 		v, err := Find(name)
