@@ -108,6 +108,23 @@ func TestStandbyGetsOnlyDurableCommits(t *testing.T) {
 	})
 }
 
+// A commit can rewrite the file's header after Ship has opened the file, and before it reads. No call of Ship can be
+// stalled there, so the test takes back the progress of that commit instead.
+func TestFirstCopyIgnoresALaterHeader(t *testing.T) {
+	bubble(t, func(t *testing.T, f *fixture) {
+		f.put("first", "value")
+		before := *f.log.progress.Load()
+		f.put("second", "value")
+		after := *f.log.progress.Load()
+		f.log.publish(before)
+		standby := NewStandby()
+		f.connect(standby)
+		f.mirrors(standby, state{"first": "value"})
+		f.log.publish(after)
+		f.mirrors(standby, state{"first": "value", "second": "value"})
+	})
+}
+
 func TestSlowStandbyBesideCheckpoints(t *testing.T) {
 	for checkpoints, wantCopies := range []int{1, 1, 2, 2} {
 		bubble(t, func(t *testing.T, f *fixture) {
