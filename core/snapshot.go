@@ -201,6 +201,6 @@ func (g Guard) Err() error {
 }
 
 var (
-	errGuardEnded = fmt.Errorf("the guard was released: %w", ErrTooOld)
+	errGuardEnded = fmt.Errorf("the guard is not live: %w", ErrTooOld)
 	errNoLive     = fmt.Errorf("the manager cannot tell whether a guard is live; make its holder a core.LiveHolder: %w", errors.ErrUnsupported)
 )

@@ -98,7 +98,7 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 	switch {
 	case cfg.Suspend != nil: // a schedule alone does not repeat such an execution
 	case found != nil && found.kind == endlessWait:
-		err = fmt.Errorf("program %s: %w", p.Name, errEndlessWait)
+		err = fmt.Errorf("%w: %w", ErrNoVerdict, errEndlessWait)
 	case found != nil:
 		err = e.confirm(found)
 	case r.Stats.Executions > 0:

@@ -15,7 +15,7 @@ import (
 // endlessWait is the kind of a finding for which the program is to blame.
 const endlessWait = "endless wait"
 
-var errEndlessWait = errors.New("it can wait for a transaction that it never finishes: " +
+var errEndlessWait = errors.New("the program can wait for a transaction that it never finishes: " +
 	"let another thread finish that transaction, or Cancel the context")
 
 // A waitLog is what the calls of one execution have shown about its waits.

@@ -72,7 +72,8 @@ func TestEndlessWaitBlamesTheProgram(t *testing.T) {
 		"x=Begin Wait(c, x); Commit(x)",
 		"x=Begin; Status(x); Wait(c, x)",
 	} {
-		if _, err := Run(t.Context(), newToy(none), Program{Text: text}, sched.Config{}); !errors.Is(err, errEndlessWait) {
+		_, err := Run(t.Context(), newToy(none), Program{Text: text}, sched.Config{})
+		if !errors.Is(err, errEndlessWait) || !errors.Is(err, ErrNoVerdict) { // Any other error counts against the manager.
 			t.Errorf("%s: got %v, want %v", text, err, errEndlessWait)
 		}
 	}
