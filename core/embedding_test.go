@@ -42,8 +42,9 @@ func (d *db) read(snap core.Snapshot, key string) (value string, found bool, err
 	return "", false, nil
 }
 
-// write lets the first updater win. With errConflict, blocker is the other writer if that is still active.
-func (d *db) write(x core.Xid, snap core.Snapshot, key, value string) (blocker core.Xid, err error) {
+// write lets the first updater win. A nil value deletes the row. With errConflict, blocker is the other writer if that is
+// still active.
+func (d *db) write(x core.Xid, snap core.Snapshot, key string, value *string) (changed bool, blocker core.Xid, err error) {
 	d.latch.Lock()
 	defer d.latch.Unlock()
 	row := d.rows[key]
@@ -54,19 +55,21 @@ func (d *db) write(x core.Xid, snap core.Snapshot, key, value string) (blocker c
 			}
 			switch d.m.Status(other) {
 			case core.Active:
-				return other, errConflict
+				return false, other, errConflict
 			case core.Committed:
-				return core.None, errConflict
+				return false, core.None, errConflict
 			}
 		}
 	}
 	for i, v := range row {
 		if core.Visible(snap, v.Xmin, v.Xmax) {
-			row[i].Xmax = x
+			row[i].Xmax, changed = x, true
 		}
 	}
-	d.rows[key] = append(row, version{Xmin: x, value: value}) // A delete leaves this line out.
-	return core.None, nil
+	if value != nil {
+		d.rows[key], changed = append(row, version{Xmin: x, value: *value}), true
+	}
+	return changed, core.None, nil
 }
 
 // vacuum must be called regularly.
@@ -100,14 +103,18 @@ type txn struct {
 	snap   core.Snapshot
 
 	fence  sync.Mutex // A call holds it while it uses the xid, and so does the rollback.
-	writes map[string]string
+	writes map[string]*string
 }
 
 func (d *db) begin(ctx context.Context) *txn {
-	t := &txn{d: d, xid: d.m.Begin(), writes: map[string]string{}}
+	t := &txn{d: d, xid: d.m.Begin(), writes: map[string]*string{}}
 	t.snap = d.m.Snapshot(t.xid)
 	t.ctx, t.cancel = context.WithCancel(ctx)
-	context.AfterFunc(t.ctx, func() { t.fenced(func() error { return d.m.Rollback(t.xid) }) })
+	context.AfterFunc(t.ctx, func() {
+		t.fence.Lock()
+		defer t.fence.Unlock()
+		d.m.Rollback(t.xid) // It fails if the transaction has committed.
+	})
 	return t
 }
 
@@ -115,6 +122,9 @@ func (d *db) begin(ctx context.Context) *txn {
 func (t *txn) fenced(call func() error) error {
 	t.fence.Lock()
 	defer t.fence.Unlock()
+	if err := t.ctx.Err(); err != nil { // The rollback may not have run yet.
+		return err
+	}
 	if !core.IsActive(t.d.m, t.xid) {
 		return core.ErrNotActive
 	}
@@ -130,12 +140,13 @@ func (t *txn) get(key string) (value string, found bool, err error) {
 }
 
 // put returns errConflict if the other writer has committed. Cancel the transaction then, and start it again.
-func (t *txn) put(key, value string) error {
+func (t *txn) put(key string, value *string) error {
 	for {
 		blocker := core.None
 		err := t.fenced(func() (err error) {
-			blocker, err = t.d.write(t.xid, t.snap, key, value)
-			if err == nil {
+			var changed bool
+			changed, blocker, err = t.d.write(t.xid, t.snap, key, value)
+			if changed { // In the log, the delete of a missing row would remove a concurrent insert.
 				t.writes[key] = value
 			}
 			return err
@@ -151,12 +162,12 @@ func (t *txn) put(key, value string) error {
 
 type record struct {
 	Xid    core.Xid
-	Writes map[string]string
+	Writes map[string]*string // A nil value is a delete.
 }
 
 type commitLog struct {
 	mu      sync.Mutex // It is held from the append until the commit is visible.
-	records []record   // A server appends to a file here, and syncs it.
+	records []record   // The index of a record is its position, which a server must store with it.
 }
 
 func (t *txn) commit(log *commitLog) error {
@@ -164,36 +175,45 @@ func (t *txn) commit(log *commitLog) error {
 		if len(t.writes) > 0 {
 			log.mu.Lock()
 			defer log.mu.Unlock()
-			log.records = append(log.records, record{t.xid, t.writes})
+			log.records = append(log.records, record{t.xid, t.writes}) // A server appends to a file here, and syncs it.
 		}
 		return t.d.m.Commit(t.xid)
 	})
 }
 
 type checkpoint struct {
-	Bound   core.Xid
-	Records int // The rows include this many records of the log, which may now be dropped.
-	Rows    map[string]string
+	Bound    core.Xid
+	Position int // The rows include exactly the records below this position.
+	Rows     map[string]string
 }
 
 func (d *db) checkpoint(log *commitLog) (checkpoint, error) {
 	log.mu.Lock() // Otherwise a commit could be in the log, but not in the snapshot.
-	g, records := d.m.Retain(core.None), len(log.records)
+	g, position := d.m.Retain(core.None), len(log.records)
 	log.mu.Unlock()
 	defer g.Release()
 	rows, err := d.scan(g)
-	return checkpoint{g.Bound(), records, rows}, err
+	return checkpoint{g.Bound(), position, rows}, err
 }
 
-// restart takes the records that follow the checkpoint. It must finish before any Begin.
+// restart takes the records from the position of the checkpoint on. It must finish before any Begin.
 func restart(c checkpoint, later []record) (*db, error) {
 	d := &db{m: epoch.New(), rows: map[string][]version{}}
-	for _, r := range append([]record{{max(c.Bound, 1) - 1, c.Rows}}, later...) {
+	if err := d.m.ObserveCommitted(max(c.Bound, 1) - 1); err != nil {
+		return nil, err
+	}
+	for key, value := range c.Rows {
+		d.rows[key] = []version{{Xmin: core.None, value: value}}
+	}
+	for _, r := range later {
 		if err := d.m.ObserveCommitted(r.Xid); err != nil {
 			return nil, err
 		}
 		for key, value := range r.Writes {
-			d.rows[key] = []version{{Xmin: r.Xid, value: value}}
+			delete(d.rows, key)
+			if value != nil {
+				d.rows[key] = []version{{Xmin: r.Xid, value: *value}}
+			}
 		}
 	}
 	return d, nil
@@ -224,9 +244,23 @@ func (d *db) apply(r record) error {
 	x := d.m.Begin()
 	snap := d.m.Snapshot(x)
 	for key, value := range r.Writes {
-		if _, err := d.write(x, snap, key, value); err != nil {
+		if _, _, err := d.write(x, snap, key, value); err != nil {
 			return errors.Join(err, d.m.Rollback(x))
 		}
 	}
 	return d.m.Commit(x)
+}
+
+func (d *db) insert(log *commitLog, key, value string) (done bool) {
+	log.mu.Lock() // It is always locked before the latch.
+	defer log.mu.Unlock()
+	d.latch.Lock()
+	defer d.latch.Unlock()
+	if len(d.rows[key]) > 0 {
+		return false // Use a transaction, which tests for conflicts.
+	}
+	x := d.m.AllocateCommitted()
+	log.records = append(log.records, record{x, map[string]*string{key: &value}}) // If this fails, store no version.
+	d.rows[key] = []version{{Xmin: x, value: value}}
+	return true
 }

@@ -53,7 +53,7 @@ func (d *db) transfer(ctx context.Context, log *commitLog, rng *rand.Rand, accou
 		}
 		balance, _ := strconv.Atoi(value)
 		runtime.Gosched()
-		if err := t.put(key, strconv.Itoa(balance+amount)); err != nil {
+		if err := t.put(key, new(strconv.Itoa(balance+amount))); err != nil {
 			return err
 		}
 	}
@@ -118,7 +118,7 @@ func TestEmbeddedTransfers(t *testing.T) {
 		t.Errorf("the standby has %v, want %v", got, want)
 	}
 	for _, c := range checkpoints {
-		restarted := opened(t, c, log.records[c.Records:])
+		restarted := opened(t, c, log.records[c.Position:])
 		if got, x := restarted.contents(t), restarted.m.Begin(); !maps.Equal(got, want) || x < c.Bound {
 			t.Fatalf("a restart has %v and begins xid %d, want %v and at least %d", got, x, want, c.Bound)
 		}
@@ -137,11 +137,11 @@ func TestEmbeddedWriterWaits(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			d := opened(t, checkpoint{}, nil)
 			holder, waiter := d.begin(t.Context()), d.begin(t.Context())
-			if err := holder.put("key", "first"); err != nil {
+			if err := holder.put("key", new("first")); err != nil {
 				t.Fatal(err)
 			}
 			result := make(chan error)
-			go func() { result <- waiter.put("key", "second") }()
+			go func() { result <- waiter.put("key", new("second")) }()
 			synctest.Wait()
 			c.end(holder, waiter)
 			if err := <-result; !errors.Is(err, c.want) {
@@ -154,12 +154,48 @@ func TestEmbeddedWriterWaits(t *testing.T) {
 func TestEmbeddedScanOfReleasedGuard(t *testing.T) {
 	d := opened(t, checkpoint{Rows: map[string]string{"key": "old"}}, nil)
 	backup := d.m.Retain(core.None)
-	if err := d.apply(record{Writes: map[string]string{"key": "new"}}); err != nil {
+	if err := d.apply(record{Writes: map[string]*string{"key": new("new")}}); err != nil {
 		t.Fatal(err)
 	}
 	backup.Release()
 	d.vacuum()
 	if rows, err := d.scan(backup); !errors.Is(err, core.ErrTooOld) {
 		t.Errorf("the scan returned %v, %v", rows, err)
+	}
+}
+
+func TestEmbeddedCancelPreventsCommit(t *testing.T) {
+	d, log := opened(t, checkpoint{}, nil), new(commitLog)
+	for range 100 {
+		txn := d.begin(t.Context())
+		if err := txn.put(strconv.Itoa(int(txn.xid)), new("value")); err != nil {
+			t.Fatal(err)
+		}
+		txn.cancel()
+		if err := txn.commit(log); !errors.Is(err, context.Canceled) {
+			t.Fatalf("the commit after a cancel returned %v", err)
+		}
+	}
+}
+
+func TestEmbeddedDeletesAndInserts(t *testing.T) {
+	d, standby, log := opened(t, checkpoint{}, nil), opened(t, checkpoint{}, nil), new(commitLog)
+	d.insert(log, "deleted", "old")
+	deleter := d.begin(t.Context())
+	err := errors.Join(deleter.put("deleted", nil), deleter.put("missing", nil))
+	if !d.insert(log, "missing", "new") || d.insert(log, "deleted", "new") {
+		t.Error("an autocommit insert must succeed exactly for a new row")
+	}
+	err = errors.Join(err, deleter.commit(log))
+	for _, r := range log.records {
+		err = errors.Join(err, standby.apply(r))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for who, d := range map[string]*db{"primary": d, "standby": standby, "restart": opened(t, checkpoint{}, log.records)} {
+		if got := d.contents(t); !maps.Equal(got, map[string]string{"missing": "new"}) {
+			t.Errorf("the %s has %v", who, got)
+		}
 	}
 }
