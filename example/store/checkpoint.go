@@ -66,7 +66,7 @@ func (s *Store) checkpoint() error {
 		err = s.log.replace(reader, cut)
 	}
 	if err != nil {
-		return fmt.Errorf("checkpoint: %w", err)
+		return fmt.Errorf("checkpoint in the folder %s: %w", s.log.folder.Name(), err)
 	}
 	return nil
 }

@@ -153,7 +153,7 @@ func TestZeroedBlockAnywhere(t *testing.T) {
 				switch possible := i%sectorSize == 0 || i == s.lastWrite || i+size >= len(data); {
 				case i < s.lastWrite || !possible:
 					refuses(t, data, "a zeroed block", i)
-				case s.old: // These zeros could hide the end of a record.
+				case s.old && i < len(data)-shortestVersion1-1: // These zeros could hide the border of two records.
 					refuses(t, data, "a zeroed end", i)
 				default:
 					s.keeps(t, data, i)
@@ -233,6 +233,7 @@ func TestTornLastRecord(t *testing.T) {
 		zeros := strings.Repeat("\x00", 20) // A crash can leave a block of the file unwritten.
 		for _, torn := range []string{
 			last[:1], last[:len(last)/2], last[:len(last)-2], last[:len(last)-1], zeros, zeros + last[len(zeros):],
+			strings.Repeat("\x00", len(last)),
 		} {
 			f := withLog(t, log.whole+torn)
 			f.holds(state{"a": "whole"})
@@ -297,7 +298,7 @@ func TestOpenLeavesRefusedFileAlone(t *testing.T) {
 		refuse(string(s.zeroed(sectorSize, len(s.data))))
 	}
 	missing := filepath.Join(t.TempDir(), "missing", "log")
-	for path, want := range map[string]error{missing: os.ErrNotExist, t.TempDir(): errNoLog} {
+	for path, want := range map[string]error{missing: os.ErrNotExist, t.TempDir(): errNoFile} {
 		if _, err := Open(path); !errors.Is(err, want) {
 			t.Errorf("Open(%q) returned %v, want %v", path, err, want)
 		}

@@ -8,7 +8,10 @@ import (
 	"runtime"
 )
 
-var errInUse = errors.New("another store has this log open; close that one first")
+var (
+	errInUse  = errors.New("another store has this log open; close that one first")
+	errNoFile = errors.New("this is not a regular file; give the path of the log itself")
+)
 
 // A folder is the place of a log. It stays the same if the process changes its working directory.
 type folder struct {
@@ -19,7 +22,7 @@ type folder struct {
 // openFolder creates an empty log if there is none.
 func openFolder(path string) (folder, error) {
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
-		return folder{}, &fs.PathError{Op: "open", Path: path, Err: errNoLog}
+		return folder{}, &fs.PathError{Op: "open", Path: path, Err: errNoFile}
 	}
 	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {

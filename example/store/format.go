@@ -14,7 +14,7 @@ import (
 // A log is a text file without zero bytes:
 //
 //	xidlab store 2
-//	b33c4f45 {"Bound":64,"Position":2,"Records":350,"Last":350,"End":451}
+//	b33c4f45 {"Store":"…","Bound":64,"Position":2,"Records":350,"Last":350,"End":451}
 //	18504224 {"Xid":2,"Key":"Yg==","Value":"MQ=="}
 //	e46ce056 {"Xid":1,"Key":"YQ==","Value":"MQ=="}
 //	fc583722 {"Xid":3,"Writes":[{"Key":"YQ==","Value":"Mg=="},{"Key":"Yg==","Value":"","Deleted":true}]}
@@ -35,6 +35,8 @@ const (
 // A header is rewritten in place with each batch, before their common sync. It lies within one sector, and a disk
 // writes a sector completely or not at all. So a crash leaves the old header or the new one.
 type header struct {
+	// Store is a random name that tells this log from those of other stores. Checkpoints keep it.
+	Store string
 	// Bound is the allocator's bound at the checkpoint.
 	Bound core.Xid
 	// Position is the number of commits that the checkpoint includes.
@@ -108,7 +110,7 @@ func decodeBare(encoded []byte) (record, error) {
 func (h header) encode() []byte {
 	encoded, err := json.Marshal(h)
 	if err != nil {
-		panic(err) // A header has only numbers.
+		panic(err) // A header has only numbers and ASCII text.
 	}
 	padding := bytes.Repeat([]byte(" "), headerSize-len(magic)-prefixSize-len(encoded)-len("\n"))
 	return appendLine([]byte(magic), 0, append(encoded, padding...))

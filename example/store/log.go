@@ -6,6 +6,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"sync"
 	"sync/atomic"
 )
@@ -130,13 +131,23 @@ func (l *commitLog) append(records [][]byte) error {
 	p.End += int64(len(lines))
 	p.growth.bytes += int64(len(lines))
 	p.growth.writes++
-	_, l.err = l.file.WriteAt(lines, p.Last)
-	if l.err == nil {
-		l.err = l.rewriteHeader(before.header, p.header)
+	_, err := l.file.WriteAt(lines, p.Last)
+	if err == nil {
+		err = l.rewriteHeader(before.header, p.header)
 	}
-	if l.err == nil {
-		l.publish(p) // Only now may a standby get these records.
+	if err != nil {
+		return l.fail(err)
 	}
+	l.publish(p) // Only now may a standby get these records.
+	return nil
+}
+
+// fail ends all writes. The caller holds mu.
+func (l *commitLog) fail(err error) error {
+	if failure, ok := errors.AsType[*fs.PathError](err); ok { // The file still reports the name of its draft.
+		failure.Path = filepath.Join(l.folder.Name(), l.folder.name)
+	}
+	l.err = fmt.Errorf("the log has failed: %w; remove the cause and reopen the store, which may find the failed commits", err)
 	return l.err
 }
 

@@ -70,6 +70,9 @@ func TestFailedLog(t *testing.T) {
 				if !ok || failure.Op != call {
 					t.Fatalf("Commit returned %v, want a failed %s", err, call)
 				}
+				if filepath.Base(failure.Path) != filepath.Base(f.path) {
+					t.Errorf("the error names the file %s", failure.Path)
+				}
 				f.fails(f.Checkpoint(), failure)
 				if !core.IsAborted(f.m, txn.xid) {
 					t.Error("the failed Commit did not roll back")

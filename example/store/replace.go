@@ -2,10 +2,13 @@ package store
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json/v2"
 	"errors"
 	"io"
+	"math/rand/v2"
 	"os"
+	"strconv"
 )
 
 // A draft is the file that will replace the log. It gets the rows of a snapshot, and then the records that the log has
@@ -29,8 +32,9 @@ func (l *commitLog) replace(reader *Reader, cut progress) error {
 	if err != nil {
 		return err
 	}
-	d := &draft{file: file, source: l.file, copied: cut.End} // Only install changes l.file, so this read needs no lock.
-	d.header = header{Bound: reader.guard.Bound(), Position: cut.position}
+	d := &draft{file: file, source: l.file, copied: cut.End}          // Only install changes l.file, so this read needs no lock.
+	store := cmp.Or(cut.Store, strconv.FormatUint(rand.Uint64(), 16)) // A log of version 1 has no name yet.
+	d.header = header{Store: store, Bound: reader.guard.Bound(), Position: cut.position}
 	err = l.prepare(d, reader)
 	if err == nil {
 		err = l.install(d)

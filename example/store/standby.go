@@ -12,9 +12,10 @@ import (
 )
 
 var (
-	errFollowing = errors.New("the standby already follows a stream; close that one first")
-	errNoStream  = errors.New("the stream does not start with a log; connect the standby to Store.Ship")
-	errAhead     = errors.New("the standby has commits that this primary lacks; start a new standby")
+	errFollowing  = errors.New("the standby already follows a stream; close that one first")
+	errNoStream   = errors.New("the stream does not start with a log; connect the standby to Store.Ship")
+	errOtherStore = errors.New("the stream is of another store than the standby has followed; start a new standby")
+	errAhead      = errors.New("the standby has commits that this primary lacks; start a new standby")
 )
 
 // A Standby is a read-only copy of a store, in memory. It is safe for concurrent use, and needs its own vacuum.
@@ -25,6 +26,7 @@ var (
 type Standby struct {
 	*engine
 	following sync.Mutex // Follow holds it, so the standby has one writer.
+	primary   string     // It is the Store of the first header, and is protected by following.
 	applied   atomic.Pointer[applied]
 }
 
@@ -60,6 +62,7 @@ func (s *Standby) Read(ctx context.Context, position uint64) (*Reader, error) {
 
 // Follow applies what [Store.Ship] has written, until r ends or fails. It returns nil if r ends between two commits.
 // After any result, readers still see whole commits only, and Follow may be called with a new stream of the same store.
+// If the primary was restored from a backup, start a new standby, because the same positions then name other commits.
 func (s *Standby) Follow(r io.Reader) error {
 	if !s.following.TryLock() {
 		return errFollowing
@@ -108,6 +111,10 @@ func (s *Standby) applyCopy(in io.Reader) error {
 	if err != nil {
 		return err
 	}
+	if s.primary != "" && s.primary != copied.header.Store {
+		return errOtherStore
+	}
+	s.primary = copied.header.Store
 	if copied.position < s.applied.Load().position {
 		return errAhead
 	}

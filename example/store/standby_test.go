@@ -40,12 +40,15 @@ func (f *fixture) connect(standby *Standby) *link {
 		defer w.Close()
 		return primary.Ship(f.t.Context(), l)
 	})
+	followed := make(chan struct{})
 	go func() {
+		defer close(followed)
 		if err := standby.Follow(r); err != nil {
 			f.t.Error(err)
 		}
 		r.Close()
 	}()
+	f.t.Cleanup(func() { <-followed }) // The end of the test's context ends the stream.
 	synctest.Wait()
 	return l
 }
@@ -234,4 +237,18 @@ func TestBrokenStream(t *testing.T) {
 			t.Errorf("the xid %d is still active", x)
 		}
 	})
+}
+
+func TestStandbyRefusesAnotherStore(t *testing.T) {
+	standby, primary, other := NewStandby(), newFixture(t), newFixture(t)
+	other.put("key", "other")
+	other.put("key", "other")
+	follow := func(f *fixture) error { return standby.Follow(strings.NewReader(f.readLog())) }
+	primary.must(follow(primary))
+	other.fails(follow(other), errOtherStore)
+
+	primary.put("key", "value")
+	primary.must(primary.Checkpoint())
+	primary.restart()
+	primary.must(follow(primary))
 }

@@ -17,11 +17,14 @@ type Store struct {
 }
 
 // Open loads the log at path, or creates it. It cuts off a last write that a crash has torn. It refuses all other
-// damage, and any file that is no log, and then leaves the file as it is.
+// damage, and any file that is no log, and then leaves the file as it is. A log of version 1 does not say where its last
+// write began, so Open also refuses zeros at its end that could be two records.
 //
-// Checkpoints replace the file, so its folder must be writable. A log of version 1 stays unchanged until the first
-// commit, checkpoint or [Store.Ship] converts it. Only one Store at a time may use a log. Open enforces that on Linux,
-// macOS and the BSDs.
+// A checkpoint replaces the file once the new records are half as large as the rows, and at least 32 KiB. So the folder
+// must be writable, and the file must keep its name while it is open. A log of version 1 stays unchanged until the first
+// commit, checkpoint or [Store.Ship] converts it.
+//
+// Only one Store at a time may use a log. Open enforces that on Linux, macOS and the BSDs.
 func Open(path string) (*Store, error) {
 	log, loaded, err := openLog(path)
 	if err != nil {

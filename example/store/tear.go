@@ -35,7 +35,7 @@ func torn(data []byte, start int64, bad []byte) bool {
 }
 
 // tornVersion1 reports the same for a log of version 1, whose first bad line is at the offset start. Nothing there says
-// where the last write began, so zeros count as torn only if they cannot hide the end of an earlier record.
+// where the last write began, so zeros count as torn only if they cannot hide the border of two records.
 func tornVersion1(data []byte, start int64, bad []byte) bool {
 	if start+int64(len(bad)) < int64(len(data)) {
 		return false
@@ -44,7 +44,10 @@ func tornVersion1(data []byte, start int64, bad []byte) bool {
 		return cutShort(bad)
 	}
 	isLog := start > 0 // Only an earlier record shows that the file is a log.
-	oneRecord := bytes.LastIndexByte(bad[:len(bad)-1], 0) < shortestVersion1
+	// If the line is two whole records, the newline between them was here.
+	middle := bad[min(shortestVersion1, len(bad)):]
+	middle = middle[:max(len(middle)-shortestVersion1-1, 0)]
+	oneRecord := bytes.IndexByte(middle, 0) < 0
 	return isLog && oneRecord && unwritten(data, start)
 }
 
