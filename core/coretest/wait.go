@@ -167,10 +167,14 @@ func (t *trial) wait(ctx context.Context, x core.Xid) *wait {
 		w.found = t.m.Status(x)
 	}()
 	w.await(started, "has not looked at its context")
+	letOthersRun()
+	return w
+}
+
+func letOthersRun() {
 	for range 10 {
 		runtime.Gosched()
 	}
-	return w
 }
 
 // arrives reports whether the event comes within ten seconds. Only a manager that is wrong ever uses them up.
@@ -212,6 +216,7 @@ func (w *wait) returns(want error) {
 // sleeps claims that the wait has not returned.
 func (w *wait) sleeps() {
 	w.t.Helper()
+	letOthersRun() // A wait that was woken by mistake has yet to return.
 	select {
 	case <-w.returned:
 		w.t.fail("Wait(%s) returned %v, although the transaction is active and the context has not ended", name(w.xid), w.err)
