@@ -61,7 +61,9 @@ func (m *Manager) touchDirectory(grant guards.Grant, owner core.Xid, csn uint64)
 		if d.Dropped() > csn {
 			return false
 		}
-		if (m.passed.Load() > csn || m.log.PrunedSince(csn)) && !m.protects(owner, csn) {
+		// PrunedSince reads the log for each new rule, which costs more than a search for an older guard.
+		shared := len(d.Prunes().Rules()) > 0 && m.protects(owner, csn)
+		if !shared && (m.passed.Load() > csn || m.log.PrunedSince(csn)) && !m.protects(owner, csn) {
 			return false
 		}
 		next := *d.Prunes()
