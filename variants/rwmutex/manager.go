@@ -58,6 +58,7 @@ type state struct {
 	aborts ledger.Aborts
 	pins   ledger.Pins
 
+	awaited  bool          // Some transaction has had a waiter, so each finish must look for one.
 	untidy   bool          // owners has more than one entry, or one with a copy of the active set
 	answered core.Xid      // the largest horizon that was ever answered
 	pruned   uint64        // the instant of the last PruneAborted
@@ -146,8 +147,11 @@ func (m *Manager) Commit(x core.Xid) error {
 	s.trimOwners()
 	s.now++
 	s.check(x)
+	wakes := s.awaited
 	m.mu.Unlock()
-	m.waiters.Wake(x)
+	if wakes {
+		m.waiters.Wake(x)
+	}
 	return nil
 }
 
@@ -157,8 +161,9 @@ func (m *Manager) Rollback(x core.Xid) (err error) {
 	if !m.ssi.Rollback((*host)(m), x) {
 		err = m.rollback(x)
 	}
+	wakes := err == nil && m.state.Read().awaited
 	m.mu.Unlock()
-	if err == nil {
+	if wakes {
 		m.waiters.Wake(x)
 	}
 	return err
@@ -219,7 +224,9 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 	}
 	s.trimOwners()
 	s.now++
-	m.waiters.WakeGroup(self, xs)
+	if s.awaited {
+		m.waiters.WakeGroup(self, xs)
+	}
 	return nil
 }
 

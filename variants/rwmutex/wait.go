@@ -6,8 +6,8 @@ import (
 	"xidlab/core"
 )
 
-// Wait implements [core.Waiter]. It holds no lock while it sleeps. Each commit and abort looks for waiters, which costs
-// one load until the first of them has slept.
+// Wait implements [core.Waiter]. It holds no lock while it sleeps. Once the first waiter has slept, each commit
+// and abort looks for waiters.
 func (m *Manager) Wait(ctx context.Context, x core.Xid) error {
 	return m.waiters.Wait(ctx, (*watcher)(m), x)
 }
@@ -16,4 +16,18 @@ func (m *Manager) Wait(ctx context.Context, x core.Xid) error {
 type watcher Manager
 
 func (w *watcher) Status(x core.Xid) core.Status { return (*Manager)(w).Status(x) }
-func (w *watcher) Watch(x core.Xid) bool         { return w.Status(x) == core.Active }
+
+// Watch needs the write lock only for the manager's first waiters.
+func (w *watcher) Watch(x core.Xid) bool {
+	w.mu.RLock()
+	awaited, active := w.state.Read().awaited, w.state.Read().active.Has(x)
+	w.mu.RUnlock()
+	if awaited {
+		return active
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	s := w.state.Write()
+	s.awaited = true
+	return s.active.Has(x)
+}
