@@ -19,5 +19,5 @@ func TestSkippedAndUndecidedSearches(t *testing.T) {
 	expect(t, explore+"snapshot,key", 1, `1 of 1 searches found a violation`)
 	expect(t, explore+"key", 2, `no verdict: every chosen program needs a capability that the manager lacks`)
 	expect(t, explore+"Status(1099511627776)", 2, `xbench explore: .*no verdict: .*\nNO VERDICT: .*\n$`)
-	expect(t, "explore -variant lossy -starvation", 0, `lossy: skipped .*: CommitGroup, Retain, `)
+	expect(t, "explore -variant lossy -starvation", 0, `lossy: skipped .*: CommitGroup, Wait, Retain, `)
 }
