@@ -68,6 +68,7 @@ func TestFewPreemptions(t *testing.T) {
 		{1, "an xid that is about to be born committed is guessed and finished, and its place in the log is gone",
 			"AllocateCommitted || Commit(1) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted " +
 				"AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted"},
+		{1, "a waiter guesses an xid whose part of the log is not there yet", "ObserveCommitted(15); x=Begin Commit(x) || Wait(c, 16)"},
 		{1, "a waiter finds another transaction in the place of its own", "x=Begin; Wait(c, x) || Commit(x) " + commits(11) + "Begin Begin Begin Begin"},
 		{1, "a compaction moves a word that a waiter marks", "x=Begin " + commits(4) + "; Wait(c, x) || " + commits(8) + "Commit(x)"},
 		{1, "a group lists a member twice, which finishes meanwhile", "x=Begin; CommitGroup(x, x) || Commit(x)"},
