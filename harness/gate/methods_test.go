@@ -26,7 +26,7 @@ var notTimed = map[string]string{
 	"it serves diagnosis, checkpoints or recovery": "Explainer.Counters View.InProgress Recoverer.ObserveCommitted " +
 		"Checkpointer.CheckpointExcluded Checkpointer.CheckpointProjection",
 	"no workload times it, so the scorecard does not rank by it": "Retainer.RetainSnapshot Pinner.Pin Pinner.Unpin " +
-		"Pinner.PinCount KeyReserver.ReservesUniqueKey Serializer.RecordVaultRead",
+		"Pinner.PinCount KeyReserver.ReservesUniqueKey Serializer.RecordVaultRead Waiter.Wait LiveHolder.Live",
 	"only an imported trace times it": "GroupCommitter.CommitGroup Serializer.RecordCollectionRead",
 }
 
