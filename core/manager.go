@@ -127,11 +127,10 @@ type Retainer interface {
 	// A vacuum horizon is said to pass s if the horizon is above the Xid of a transaction
 	// that committed after s was taken. If s is not protected, the call fails with ErrTooOld if a
 	// horizon returned by OldestRequired or CheckpointProjection has passed s, or if PruneAborted
-	// has forgotten an xid since s was taken. A manager
-	// may also return ErrTooOld in two more cases: a call of OldestRequired at some
-	// earlier instant would have returned a horizon that passes s, or the manager compacts
-	// its log (see [Collapser]). Otherwise the call succeeds. The zero Snapshot and
-	// another manager's snapshot fail with ErrForeign.
+	// has forgotten an xid since s was taken. A manager may also return ErrTooOld in two more
+	// cases: a call of OldestRequired at some earlier instant would have returned a horizon that
+	// passes s, or the manager compacts its log (see [Collapser]). Otherwise the call succeeds.
+	// The zero Snapshot and another manager's snapshot fail with ErrForeign.
 	//
 	// The call need not fail because of a prune while any snapshot is protected that was taken before
 	// the prune forgot its xids. Nor need it if s has an active owner from Retain or WithOwner. If the

@@ -1,5 +1,5 @@
-// Package waiters lets the callers of [core.Wait] sleep until a transaction has finished. Neither a waiter nor the
-// thread that wakes it takes a lock of the table or of the manager.
+// Package waiters lets the callers of [core.Wait] sleep until a transaction has finished. Its table has no lock,
+// so it keeps a lock-free commit lock-free.
 package waiters
 
 import (
